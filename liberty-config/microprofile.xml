@@ -20,7 +20,7 @@
 
   <!--
     Verifies bearer tokens (ADR 17); MicroProfileJwtVerifier calls it through the API of the jwt feature. The durations
-    match TokenKeys. ignoreApplicationAuthMethod="false" keeps /metrics and the Admin Center on their own passwords.
+    match TokenSigningKeys. ignoreApplicationAuthMethod="false" keeps /metrics and the Admin Center on their own passwords.
   -->
   <mpJwt id="defaultMpJwt"
          issuer="failover-dashboard"

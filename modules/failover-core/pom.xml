@@ -79,7 +79,7 @@
               </jvmArgs>
               <!-- These stubs have no behavior to test. -->
               <excludedClasses>
-                <param>org.failoverdashboard.core.supervise.Rehearsal$*</param>
+                <param>org.failoverdashboard.core.supervise.FailoverWarmUp$*</param>
               </excludedClasses>
               <timestampedReports>false</timestampedReports>
               <outputFormats>

@@ -4,7 +4,7 @@
               xsi:schemaLocation="https://jakarta.ee/xml/ns/jakartaee https://jakarta.ee/xml/ns/jakartaee/web-facesconfig_4_1.xsd"
               version="4.1">
   <application>
-    <action-listener>org.failoverdashboard.web.access.ActionGate</action-listener>
+    <action-listener>org.failoverdashboard.web.access.FormActionAuthorizer</action-listener>
     <view-handler>org.failoverdashboard.web.page.ActionUrls</view-handler>
   </application>
 </faces-config>

@@ -52,7 +52,7 @@
   </filter-mapping>
   <filter>
     <filter-name>request-ids</filter-name>
-    <filter-class>org.failoverdashboard.web.request.RequestIds</filter-class>
+    <filter-class>org.failoverdashboard.web.request.RequestIdFilter</filter-class>
     <async-supported>true</async-supported>
   </filter>
   <filter-mapping>
@@ -61,7 +61,7 @@
   </filter-mapping>
   <filter>
     <filter-name>incoming-forms</filter-name>
-    <filter-class>org.failoverdashboard.web.security.IncomingForms</filter-class>
+    <filter-class>org.failoverdashboard.web.security.FormLimitFilter</filter-class>
     <async-supported>true</async-supported>
   </filter>
   <filter-mapping>

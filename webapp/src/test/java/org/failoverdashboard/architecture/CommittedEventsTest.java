@@ -15,7 +15,7 @@ final class CommittedEventsTest {
   @Test
   void eventObserversRunOnlyAfterCommit() {
     List<JavaParameter> heard =
-        Product.classes().stream()
+        ProductClasses.classes().stream()
             .map(JavaClass::getMethods)
             .flatMap(methods -> methods.stream().flatMap(each -> each.getParameters().stream()))
             .filter(each ->

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.failoverdashboard.web.table.ServerTable;
+import org.failoverdashboard.web.table.CsvServerList;
 import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -106,8 +106,8 @@ class DocumentsTest {
       if (block.group(1).equals("yaml")) {
         assertThat(InventoryYaml.read(text).clusters()).as(text).isNotEmpty();
         read++;
-      } else if (ServerTable.isOne(text)) {
-        assertThat(ServerTable.read(text).inventory().clusters()).as(text).hasSize(1);
+      } else if (CsvServerList.isServerList(text)) {
+        assertThat(CsvServerList.read(text).inventory().clusters()).as(text).hasSize(1);
         read++;
       }
     }

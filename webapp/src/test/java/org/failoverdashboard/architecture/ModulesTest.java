@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Enforces the module boundaries of docs/architecture.md. */
 final class ModulesTest {
-  private static final JavaClasses PRODUCT = Product.classes();
+  private static final JavaClasses PRODUCT = ProductClasses.classes();
   private static final String ROOT = "org.failoverdashboard.";
 
   @Test

@@ -17,7 +17,7 @@ class UnsharedConnectionsTest {
   @Test
   void noConnectionToTheControlDatabaseIsShared() {
     List<JavaField> sources =
-        Product.classes().stream()
+        ProductClasses.classes().stream()
             .flatMap(type -> type.getFields().stream())
             .filter(field -> field.getRawType().isEquivalentTo(DataSource.class))
             .filter(field -> field.isAnnotatedWith(Resource.class))

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
@@ -25,26 +25,26 @@ public final class Programs {
   private Programs() {}
 
   /** On ports that nobody has, without the data of an earlier start. */
-  public static ProgramSettings fresh(Path directory, Map<String, String> environment) {
+  public static DashboardServerSettings fresh(Path directory, Map<String, String> environment) {
     return settings(directory, environment, false);
   }
 
   /** On ports that nobody has, with the data that the directory holds. */
-  public static ProgramSettings keepingData(Path directory, Map<String, String> environment) {
+  public static DashboardServerSettings keepingData(Path directory, Map<String, String> environment) {
     return settings(directory, environment, true);
   }
 
-  private static ProgramSettings settings(
+  private static DashboardServerSettings settings(
       Path directory, Map<String, String> environment, boolean keepData) {
     PortAllocator ports = PortAllocator.shared();
-    return new ProgramSettings(
+    return new DashboardServerSettings(
         REPOSITORY, directory, ports.next(), ports.next(), small(environment), keepData);
   }
 
   /** With a lab, on ports that nobody has. */
-  public static LabProgram.Options inLab(Path directory, Map<String, String> environment) {
+  public static LabDashboard.Options inLab(Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();
-    return new LabProgram.Options(
+    return new LabDashboard.Options(
         REPOSITORY, directory, ports.next(), ports.next(), small(environment));
   }
 
@@ -58,7 +58,7 @@ public final class Programs {
   }
 
   public static InventoryForm withoutCoolDown(InventoryForm inventory) {
-    PolicyForm policy = PolicyForm.losing(16L << 20, 0L, 0L);
+    PolicyForm policy = PolicyForm.fastest(16L << 20, 0L, 0L);
     List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
     return new InventoryForm(
         inventory.regions(),
@@ -68,8 +68,8 @@ public final class Programs {
   }
 
   /** Its own control database, as the superuser. */
-  public static SqlClient control(Program program) {
-    return SqlClient.on(Objects.requireNonNull(program.database()), "failover");
+  public static SqlClient control(DashboardServer dashboardServer) {
+    return SqlClient.on(Objects.requireNonNull(dashboardServer.database()), "failover");
   }
 
   /** The header {@code Authorization} for a name and a password. */

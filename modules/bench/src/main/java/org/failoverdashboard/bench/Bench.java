@@ -2,7 +2,7 @@ package org.failoverdashboard.bench;
 
 import java.util.List;
 import org.failoverdashboard.bench.failover.FailoverBench;
-import org.failoverdashboard.bench.failover.FloorBench;
+import org.failoverdashboard.bench.failover.BaselineFailoverBench;
 import org.failoverdashboard.bench.failover.RegionBench;
 import org.failoverdashboard.bench.history.HistoryBench;
 import org.failoverdashboard.bench.live.AccessBench;
@@ -10,7 +10,7 @@ import org.failoverdashboard.bench.live.AlertsBench;
 import org.failoverdashboard.bench.live.LiveBench;
 import org.failoverdashboard.bench.live.StartBench;
 import org.failoverdashboard.bench.soak.SoakBench;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.Main;
 
@@ -19,22 +19,22 @@ public final class Bench {
   private Bench() {}
 
   public static void main(String[] arguments) {
-    Main.carryOut(Bench::run, arguments);
+    Main.runAndExit(Bench::run, arguments);
   }
 
-  private static void run(List<String> arguments, Environment environment) {
+  private static void run(List<String> arguments, CommandContext commandContext) {
     String name = arguments.isEmpty() ? "" : arguments.getFirst();
     List<String> options = arguments.stream().skip(1).toList();
     switch (name) {
-      case "failover" -> FailoverBench.run(options, environment);
-      case "floor" -> FloorBench.run(options, environment);
-      case "region" -> RegionBench.run(options, environment);
-      case "start" -> StartBench.run(options, environment);
-      case "live" -> LiveBench.run(options, environment);
-      case "access" -> AccessBench.run(options, environment);
-      case "history" -> HistoryBench.run(options, environment);
-      case "alerts" -> AlertsBench.run(options, environment);
-      case "soak" -> SoakBench.run(options, environment);
+      case "failover" -> FailoverBench.run(options, commandContext);
+      case "floor" -> BaselineFailoverBench.run(options, commandContext);
+      case "region" -> RegionBench.run(options, commandContext);
+      case "start" -> StartBench.run(options, commandContext);
+      case "live" -> LiveBench.run(options, commandContext);
+      case "access" -> AccessBench.run(options, commandContext);
+      case "history" -> HistoryBench.run(options, commandContext);
+      case "alerts" -> AlertsBench.run(options, commandContext);
+      case "soak" -> SoakBench.run(options, commandContext);
       default ->
           throw new LauncherException(
               "There is no benchmark '"

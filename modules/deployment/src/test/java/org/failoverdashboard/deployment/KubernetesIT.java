@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.launcher.kubernetes.Services;
+import org.failoverdashboard.launcher.kubernetes.KubernetesServiceController;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,12 +90,12 @@ final class KubernetesIT {
     assertThat(run("kubectl -n failover get pod failover-2 -o jsonpath={..containers[*].name}"))
         .isEqualTo("observer primaries");
 
-    try (ProgramStandIn program = new ProgramStandIn()) {
-      Services services = services(program);
-      assertThat(leadsTo(program, services, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
-      assertThat(leadsTo(program, services, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
+    try (FakeDashboardApi program = new FakeDashboardApi()) {
+      KubernetesServiceController serviceController = services(program);
+      assertThat(leadsTo(program, serviceController, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
+      assertThat(leadsTo(program, serviceController, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
       assertThat(leadsTo(program, services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
-      assertThat(leadsTo(program, services, 3, "billing-six")).isEqualTo("2001:db8::4 5432");
+      assertThat(leadsTo(program, serviceController, 3, "billing-six")).isEqualTo("2001:db8::4 5432");
     }
   }
 
@@ -119,13 +119,13 @@ final class KubernetesIT {
   }
 
   /** With what a kubelet would mount. */
-  private Services services(ProgramStandIn program) throws IOException {
+  private KubernetesServiceController services(FakeDashboardApi program) throws IOException {
     Path account = Files.createTempDirectory(directory, "account");
     Files.writeString(
         account.resolve("token"), run("kubectl -n failover create token failover-primaries"));
     Files.writeString(account.resolve("namespace"), "failover");
     Files.copy(directory.resolve("certificates/apiserver.crt"), account.resolve("ca.crt"));
-    return new Services(
+    return new KubernetesServiceController(
         program.uri(),
         Files.writeString(account.resolve("key"), "any"),
         URI.create("https://127.0.0.1:" + port),
@@ -133,10 +133,10 @@ final class KubernetesIT {
   }
 
   /** An address of the other kind takes two rounds. */
-  private String leadsTo(ProgramStandIn program, Services services, long term, String primary)
+  private String leadsTo(FakeDashboardApi program, KubernetesServiceController serviceController, long term, String primary)
       throws IOException {
     program.publish(term, primary);
-    assertThat(Stream.of(services.follow(), services.follow()).flatMap(List::stream))
+    assertThat(Stream.of(serviceController.reconcile(), serviceController.reconcile()).flatMap(List::stream))
         .allMatch(news -> news.startsWith("postgres-billing routes to " + primary));
     run("kubectl -n failover get service postgres-billing");
     return run(

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.failoverdashboard.launcher.kubernetes.Services;
+import org.failoverdashboard.launcher.kubernetes.KubernetesServiceController;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,15 +18,15 @@ final class PrimaryServicesTest {
   private static final String AGAIN = "0199b000-0000-7000-8000-000000000000";
 
   @TempDir private Path account;
-  private ProgramStandIn program;
-  private KubernetesStandIn kubernetes;
+  private FakeDashboardApi program;
+  private FakeKubernetesApi kubernetes;
 
   @BeforeEach
   void start() throws IOException {
     Files.writeString(account.resolve("token"), "secret\n");
     Files.writeString(account.resolve("namespace"), "failover");
-    kubernetes = new KubernetesStandIn();
-    program = new ProgramStandIn();
+    kubernetes = new FakeKubernetesApi();
+    program = new FakeDashboardApi();
   }
 
   @AfterEach
@@ -37,28 +37,28 @@ final class PrimaryServicesTest {
 
   @Test
   void aServiceLeadsToWhereThePrimaryIs() throws IOException {
-    Services services = services();
+    KubernetesServiceController serviceController = services();
 
     program.publish(7, "billing-fra");
-    assertThat(services.follow())
+    assertThat(serviceController.reconcile())
         .containsExactly("postgres-billing routes to billing-fra (10.1.0.4, port 5433)");
-    assertThat(services.follow()).isEmpty();
+    assertThat(serviceController.reconcile()).isEmpty();
     assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
 
     program.publish(8, "billing-iad");
-    services.follow();
+    serviceController.reconcile();
     assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
   }
 
   @Test
   void aPrimaryMayHaveAnAddressOfTheOtherKind() throws IOException {
-    Services services = services();
+    KubernetesServiceController serviceController = services();
     program.publish(7, "billing-fra");
-    services.follow();
+    serviceController.reconcile();
 
     program.publish(8, "billing-six");
-    services.follow();
-    services.follow();
+    serviceController.reconcile();
+    serviceController.reconcile();
     assertThat(leadsTo()).isEqualTo("2001:db8::4 5432");
   }
 
@@ -66,10 +66,10 @@ final class PrimaryServicesTest {
   @Test
   void whoeverIsLateDoesNotLeadBack() throws IOException {
     program.publish(8, "billing-iad");
-    services().follow();
+    services().reconcile();
 
     program.publish(7, "billing-fra");
-    assertThat(services().follow()).isEmpty();
+    assertThat(services().reconcile()).isEmpty();
     assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
   }
 
@@ -77,35 +77,35 @@ final class PrimaryServicesTest {
   @Test
   void whoeverKnowsOnlyTheTermDoesNotLeadBack() throws IOException {
     program.publish(8, "billing-iad");
-    services().follow();
+    services().reconcile();
 
-    program.tell(ProgramStandIn.CLUSTER, 8, "billing-fra", "FENCED");
-    assertThat(services().follow()).isEmpty();
+    program.tell(FakeDashboardApi.CLUSTER, 8, "billing-fra", "FENCED");
+    assertThat(services().reconcile()).isEmpty();
     assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
   }
 
   @Test
   void aClusterThatWasAddedAgainIsFollowedFromItsFirstTerm() throws IOException {
     program.publish(8, "billing-fra");
-    services().follow();
+    services().reconcile();
 
     program.tell(AGAIN, 1, "billing-iad", "PRIMARY");
-    services().follow();
+    services().reconcile();
     program.publish(8, "billing-fra");
-    services().follow();
+    services().reconcile();
     assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
   }
 
   @Test
   void whileNoPrimaryIsKnownTheServiceStaysAsItIs() throws IOException {
-    Services services = services();
+    KubernetesServiceController serviceController = services();
     program.publish(7, "billing-fra");
-    services.follow();
+    serviceController.reconcile();
 
     program.losePrimary(8, "billing-fra");
-    assertThat(services.follow()).isEmpty();
+    assertThat(serviceController.reconcile()).isEmpty();
     program.close();
-    assertThat(services.follow())
+    assertThat(serviceController.reconcile())
         .singleElement()
         .asString()
         .startsWith("Cannot get the current primaries from Failover Dashboard: ")
@@ -113,8 +113,8 @@ final class PrimaryServicesTest {
     assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
   }
 
-  private Services services() throws IOException {
-    return new Services(program.uri(), account.resolve("token"), kubernetes.uri(), account);
+  private KubernetesServiceController services() throws IOException {
+    return new KubernetesServiceController(program.uri(), account.resolve("token"), kubernetes.uri(), account);
   }
 
   /** As kube-proxy reads it: the Service selects no pods, and its port has the slice's by name. */

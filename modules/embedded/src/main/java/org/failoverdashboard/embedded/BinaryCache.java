@@ -34,9 +34,9 @@ public final class BinaryCache {
    * The cache of this user: {@code ~/.cache/failover-dashboard}, or one below the directory for
    * temporary files where the home cannot be written or the server could not read it.
    */
-  public static BinaryCache of(RunAs user) {
+  public static BinaryCache of(ProcessUser user) {
     Path home = Path.of(System.getProperty("user.home"), ".cache", NAME);
-    if (!user.isStranger() && isUsable(home)) {
+    if (!user.isDifferentUser() && isUsable(home)) {
       return new BinaryCache(home);
     }
     Path shared = Path.of(System.getProperty("java.io.tmpdir"), NAME + "-" + Platform.uid());

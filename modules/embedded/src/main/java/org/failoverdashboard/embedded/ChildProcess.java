@@ -42,7 +42,7 @@ public final class ChildProcess {
    * @param log is appended to
    */
   public static ChildProcess start(
-      RunAs user, List<String> command, Map<String, String> environment, Path directory, Path log)
+      ProcessUser user, List<String> command, Map<String, String> environment, Path directory, Path log)
       throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(new ArrayList<>(command))
@@ -51,7 +51,7 @@ public final class ChildProcess {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().putAll(environment);
     long logStart = Files.exists(log) ? Files.size(log) : 0;
-    return new ChildProcess(Forker.start(user, builder), log, logStart);
+    return new ChildProcess(ChildProcessLauncher.start(user, builder), log, logStart);
   }
 
   /**
@@ -59,8 +59,8 @@ public final class ChildProcess {
    *
    * @param name of the thread
    */
-  public static void atEnd(String name, Runnable close) {
-    Forker.atEnd(name, close);
+  public static void onShutdown(String name, Runnable close) {
+    ChildProcessLauncher.atEnd(name, close);
   }
 
   public long pid() {

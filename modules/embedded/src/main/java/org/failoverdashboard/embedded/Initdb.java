@@ -48,14 +48,14 @@ record Initdb(PostgresSettings settings) {
   private void create(Path path) throws IOException {
     Files.createDirectories(path);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
-    settings.user().own(path);
+    settings.user().chown(path);
   }
 
   private void initdb(Path data) throws IOException {
     Path password = Files.createTempFile("initdb", ".password");
     try {
       Files.writeString(password, settings.password());
-      settings.user().own(password);
+      settings.user().chown(password);
       await(arguments(data, password));
     } finally {
       Files.deleteIfExists(password);

@@ -125,7 +125,7 @@ public final class LibertyServer implements AutoCloseable {
       prepare();
       process =
           ChildProcess.start(
-              new RunAs.Myself(), command(), environment(), settings.outputDirectory(), log());
+              new ProcessUser.CurrentOsUser(), command(), environment(), settings.outputDirectory(), log());
     } catch (IOException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
@@ -143,7 +143,7 @@ public final class LibertyServer implements AutoCloseable {
     variables.putAll(environment());
     try {
       prepare();
-      Replacement.begin(command(), variables);
+      ProcessReplacer.exec(command(), variables);
     } catch (IOException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
@@ -154,7 +154,7 @@ public final class LibertyServer implements AutoCloseable {
    * @param variables of which {@code FAILOVER_HTTP_HOST} and {@code FAILOVER_HTTPS_HOST} count
    * @throws EmbeddedServerException when a server could not listen at one of the ports
    */
-  public static void refusePorts(Map<String, String> variables, int httpPort, int httpsPort) {
+  public static void checkPorts(Map<String, String> variables, int httpPort, int httpsPort) {
     refuseSamePort(variables, httpPort, httpsPort);
     refuseTaken(host("http", variables), httpPort, "FAILOVER_HTTP_PORT");
     refuseTaken(host("https", variables), httpsPort, "FAILOVER_HTTPS_PORT");
@@ -164,7 +164,7 @@ public final class LibertyServer implements AutoCloseable {
    * Returns a warning if the listen address is not local. Liberty would start without that
    * listener.
    */
-  public static Optional<String> strangeAddress(String scheme, Map<String, String> variables) {
+  public static Optional<String> nonLocalAddressWarning(String scheme, Map<String, String> variables) {
     String host = host(scheme, variables);
     return refusal(host, 0).isEmpty()
         ? Optional.empty()
@@ -174,7 +174,7 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   private void prepare() throws IOException {
-    refusePorts(settings.environment(), settings.httpPort(), settings.httpsPort());
+    checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
     Files.createDirectories(settings.outputDirectory());
     Files.deleteIfExists(log());
     offerOwnSettings();
@@ -194,7 +194,7 @@ public final class LibertyServer implements AutoCloseable {
   /** Waits until the application is ready; longer than usual where several start at once. */
   public void awaitReady(Duration atMost) {
     if (!isReadyWithin(atMost)) {
-      String refused = refused();
+      String refused = controlDatabaseError();
       throw notStarted(
           "The application is not ready after "
               + atMost.toMinutes()
@@ -236,7 +236,7 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /** Returns why the reachable control database cannot be used; otherwise an empty string. */
-  public String refused() {
+  public String controlDatabaseError() {
     if (health().filter(answer -> answer.body().contains("\"FAILED\"")).isEmpty()) {
       return "";
     }
@@ -391,7 +391,7 @@ public final class LibertyServer implements AutoCloseable {
     return tuning.isEmpty() ? Files.exists(smallFleet()) : tuning.equalsIgnoreCase("small");
   }
 
-  /** The file that the application's {@code FleetSize} keeps while it watches few servers. */
+  /** The file that the application's {@code FleetSizeMarker} keeps while it watches few servers. */
   public Path smallFleet() {
     return settings.outputDirectory().resolve(LibertySettings.SERVER).resolve("small-fleet");
   }

@@ -51,7 +51,7 @@ final class PostgresDirectory {
 
   /** Makes everything in it the server's own: after a copy that this JVM's user made. */
   void own() {
-    settings.user().own(path);
+    settings.user().chown(path);
   }
 
   /** Writes the configuration anew; what {@code ALTER SYSTEM} set stays and goes first. */
@@ -93,7 +93,7 @@ final class PostgresDirectory {
   }
 
   /** Writes a certificate and its key to PostgreSQL's default locations. */
-  void show(ServerCertificate shown) throws IOException {
+  void installCertificate(ServerCertificate shown) throws IOException {
     write("server.crt", Files.readString(shown.certificates()));
     Path key = path.resolve("server.key");
     Files.deleteIfExists(key);
@@ -120,7 +120,7 @@ final class PostgresDirectory {
   }
 
   /** Whether the postmaster with this pid says that it takes connections. */
-  boolean saysReady(long pid) throws IOException {
+  boolean isReady(long pid) throws IOException {
     // Eighth line, as pg_ctl reads it: "ready" for a primary as for a hot standby.
     List<String> lines = postmasterLines();
     return lines.size() >= 8
@@ -159,6 +159,6 @@ final class PostgresDirectory {
   void write(String name, String content) throws IOException {
     Path file = path.resolve(name);
     Files.writeString(file, content);
-    settings.user().own(file);
+    settings.user().chown(file);
   }
 }

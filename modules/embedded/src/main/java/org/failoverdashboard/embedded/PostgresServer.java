@@ -122,9 +122,9 @@ public final class PostgresServer implements AutoCloseable {
   /**
    * Takes connections over TLS as well, and shows that certificate to new ones. The server runs.
    */
-  public void show(ServerCertificate shown) throws SQLException {
+  public void enableTls(ServerCertificate shown) throws SQLException {
     try {
-      directory.show(shown);
+      directory.installCertificate(shown);
     } catch (IOException e) {
       throw PostgresFailures.of("Cannot configure TLS of " + settings.name(), settings, e);
     }
@@ -243,7 +243,7 @@ public final class PostgresServer implements AutoCloseable {
 
   private void awaitReady(ChildProcess started) throws IOException {
     long limit = time.nanoTime() + START_LIMIT.toNanos();
-    while (!directory.saysReady(started.pid())) {
+    while (!directory.isReady(started.pid())) {
       if (!started.isAlive()) {
         throw new IOException("it exited during startup:\n" + started.logTail());
       }

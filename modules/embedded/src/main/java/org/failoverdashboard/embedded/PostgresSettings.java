@@ -26,7 +26,7 @@ public record PostgresSettings(
     String password,
     int walSegmentMegabytes,
     Map<String, String> parameters,
-    RunAs user,
+    ProcessUser user,
     BinaryCache cache,
     @Nullable Path installed) {
 
@@ -35,7 +35,7 @@ public record PostgresSettings(
 
   /** Small and safe: 32 MB of shared buffers, every commit on the disk. */
   public static PostgresSettings of(String name, Path dataDirectory, int port, String password) {
-    RunAs user = RunAs.detect();
+    ProcessUser user = ProcessUser.detect();
     return new PostgresSettings(
         name,
         dataDirectory,
@@ -89,7 +89,7 @@ public record PostgresSettings(
   }
 
   /** A copy for a server that another user runs. */
-  public PostgresSettings as(RunAs other) {
+  public PostgresSettings as(ProcessUser other) {
     return new PostgresSettings(
         name,
         dataDirectory,

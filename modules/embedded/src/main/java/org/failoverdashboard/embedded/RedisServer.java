@@ -103,7 +103,7 @@ public final class RedisServer implements AutoCloseable {
   }
 
   private ChildProcess launch() throws IOException {
-    RunAs user = new RunAs.Myself();
+    ProcessUser user = new ProcessUser.CurrentOsUser();
     Path directory = Files.createDirectories(settings.directory()).toAbsolutePath();
     Path configuration = directory.resolve("redis.conf");
     Files.deleteIfExists(configuration);

@@ -30,7 +30,7 @@ class ChildProcessIT {
   void start() throws Exception {
     process =
         ChildProcess.start(
-            new RunAs.Myself(),
+            new ProcessUser.CurrentOsUser(),
             List.of("sh", "-c", BUSY),
             Map.of(),
             directory,

@@ -33,7 +33,7 @@ class OrphanIT {
 
   @ParameterizedTest
   @MethodSource("org.failoverdashboard.embedded.PostgresServerIT#everyWayOfThisMachine")
-  void everyServerEndsWhenItsParentIsKilled(RunAs user) throws Exception {
+  void everyServerEndsWhenItsParentIsKilled(ProcessUser user) throws Exception {
     Process parent =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -41,7 +41,7 @@ class OrphanIT {
                 System.getProperty("java.class.path"),
                 Parent.class.getName(),
                 directory.toString(),
-                Boolean.toString(user.isStranger()))
+                Boolean.toString(user.isDifferentUser()))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     List<ProcessHandle> servers =
@@ -73,7 +73,7 @@ class OrphanIT {
       PostgresServer postgres =
           new PostgresServer(
               PostgresSettings.of("orphan", directory.resolve("pg"), ports.next(), "secret")
-                  .as(stranger ? RunAs.Dropped.NOBODY : RunAs.detect()),
+                  .as(stranger ? ProcessUser.UnprivilegedUser.NOBODY : ProcessUser.detect()),
               new SystemTime());
       postgres.start();
       RedisServer redis =

@@ -32,17 +32,17 @@ class PostgresServerIT {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
   }
 
-  static Stream<RunAs> everyWayOfThisMachine() {
-    return switch (RunAs.detect()) {
-      case RunAs.Myself me -> Stream.of(me);
-      case RunAs.UserNamespace namespace -> Stream.of(namespace, RunAs.Dropped.NOBODY);
-      case RunAs.Dropped dropped -> Stream.of(dropped);
+  static Stream<ProcessUser> everyWayOfThisMachine() {
+    return switch (ProcessUser.detect()) {
+      case ProcessUser.CurrentOsUser me -> Stream.of(me);
+      case ProcessUser.UserNamespace namespace -> Stream.of(namespace, ProcessUser.UnprivilegedUser.NOBODY);
+      case ProcessUser.UnprivilegedUser unprivilegedUser -> Stream.of(unprivilegedUser);
     };
   }
 
   @ParameterizedTest
   @MethodSource("everyWayOfThisMachine")
-  void keepsItsDataOverAKilledHost(RunAs user) throws SQLException {
+  void keepsItsDataOverAKilledHost(ProcessUser user) throws SQLException {
     try (PostgresServer server = server(settings().as(user))) {
       server.start();
       execute(server, "CREATE TABLE kept AS SELECT 42 AS answer");
@@ -177,7 +177,7 @@ class PostgresServerIT {
   @Test
   void saysThatAnotherUserCannotEnterTheDirectory() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    try (PostgresServer server = server(settings().as(RunAs.Dropped.NOBODY))) {
+    try (PostgresServer server = server(settings().as(ProcessUser.UnprivilegedUser.NOBODY))) {
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
           .hasMessageContaining("cannot access " + directory);

@@ -12,35 +12,35 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.failoverdashboard.core.api.Circumstances;
-import org.failoverdashboard.core.api.CommitWait;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Order;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.api.DecisionContext;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
-import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
-import org.failoverdashboard.monitoring.domain.Diagnoser;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestCluster {
   public static final long NOW = Duration.ofMinutes(10).toNanos();
-  public static final Circumstances CALM =
-      new Circumstances(true, true, false, Duration.ofMinutes(10), null, null, null);
+  public static final DecisionContext CALM =
+      new DecisionContext(true, true, false, Duration.ofMinutes(10), null, null, null);
 
   private static final Instant STARTED = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -63,16 +63,16 @@ public final class TestCluster {
   private List<String> regionOrder = List.of();
   private String home = "never";
   private boolean paused;
-  private @Nullable HandsOff pausedBy;
+  private @Nullable Suspension pausedBy;
   private boolean drillsAllowed;
   private boolean approvalRequired;
   private @Nullable String primary = "alpha";
   private String synchronous = "ANY 1 (alpha, beta, gamma)";
   private String synchronousCommit = "on";
-  private Response onWritesStalled = Response.ALERT;
+  private FailureResponse onWritesStalled = FailureResponse.ALERT;
   private boolean lacksRoom;
   private @Nullable String successor;
-  private Response onSilenceWithoutQuorum = Response.ALERT;
+  private FailureResponse onSilenceWithoutQuorum = FailureResponse.ALERT;
   private List<String> receivers = List.of();
   private final Map<NodeId, String> receiverNames = new LinkedHashMap<>();
   private List<String> exempt = List.of();
@@ -80,9 +80,9 @@ public final class TestCluster {
   private final Map<String, TimelineHistory> histories = new LinkedHashMap<>();
   private final Set<String> restarted = new HashSet<>();
   private boolean mayLive;
-  private @Nullable Order order;
-  private Circumstances circumstances = CALM;
-  private List<Vote> others = List.of();
+  private @Nullable ManualFailoverRequest failoverRequest;
+  private DecisionContext decisionContext = CALM;
+  private List<InstanceVote> others = List.of();
 
   public TestCluster() {
     List.of("alpha", "beta", "gamma").forEach(name -> nodes.put(name, newNode(name)));
@@ -209,12 +209,12 @@ public final class TestCluster {
     return this;
   }
 
-  public TestCluster onWritesStalled(Response response) {
+  public TestCluster onWritesStalled(FailureResponse response) {
     onWritesStalled = response;
     return this;
   }
 
-  public TestCluster onSilenceWithoutQuorum(Response response) {
+  public TestCluster onSilenceWithoutQuorum(FailureResponse response) {
     onSilenceWithoutQuorum = response;
     return this;
   }
@@ -227,8 +227,8 @@ public final class TestCluster {
   /** Adds a manual failover request with a target and overrides. */
   public TestCluster orderedFor(@Nullable String target, String... lifts) {
     NodeId id = target == null ? null : node(target).id();
-    order = new Order(Actor.person("ops"), "because I say so", id, Set.of(lifts));
-    circumstances = circumstances.ordered(order);
+    failoverRequest = new ManualFailoverRequest(Actor.person("ops"), "because I say so", id, Set.of(lifts));
+    decisionContext = decisionContext.withRequest(failoverRequest);
     return this;
   }
 
@@ -272,7 +272,7 @@ public final class TestCluster {
     return this;
   }
 
-  public TestCluster paused(HandsOff said) {
+  public TestCluster paused(Suspension said) {
     pausedBy = said;
     return paused();
   }
@@ -281,7 +281,7 @@ public final class TestCluster {
     return maintenance(name, null);
   }
 
-  public TestCluster maintenance(String name, @Nullable HandsOff said) {
+  public TestCluster maintenance(String name, @Nullable Suspension said) {
     return change(name, n -> like(n, n.region(), n.priority(), true, said));
   }
 
@@ -298,7 +298,7 @@ public final class TestCluster {
   }
 
   private static Node like(
-      Node node, String region, int priority, boolean maintenance, @Nullable HandsOff said) {
+      Node node, String region, int priority, boolean maintenance, @Nullable Suspension said) {
     return new Node(
         node.id(),
         node.name(),
@@ -326,8 +326,8 @@ public final class TestCluster {
     return this;
   }
 
-  public TestCluster circumstances(UnaryOperator<Circumstances> change) {
-    circumstances = change.apply(circumstances);
+  public TestCluster circumstances(UnaryOperator<DecisionContext> change) {
+    decisionContext = change.apply(decisionContext);
     return this;
   }
 
@@ -345,10 +345,10 @@ public final class TestCluster {
 
   /** Its server did not let it be fenced a moment ago. */
   public TestCluster unfenced(String name) {
-    List<Circumstances.Unfenced> all =
-        List.of(new Circumstances.Unfenced(node(name).id(), "permission denied"));
+    List<DecisionContext.Unfenced> all =
+        List.of(new DecisionContext.Unfenced(node(name).id(), "permission denied"));
     return circumstances(c ->
-        new Circumstances(
+        new DecisionContext(
             c.leading(),
             c.controlDatabaseUp(),
             c.failoverRunning(),
@@ -360,13 +360,13 @@ public final class TestCluster {
             null));
   }
 
-  private static Circumstances led(
-      Circumstances c, boolean leading, boolean databaseUp, boolean running) {
-    return new Circumstances(
+  private static DecisionContext led(
+      DecisionContext c, boolean leading, boolean databaseUp, boolean running) {
+    return new DecisionContext(
         leading, databaseUp, running, c.sinceStart(), c.sinceLastFailover(), c.storm(), c.order());
   }
 
-  public TestCluster votes(Vote... votes) {
+  public TestCluster votes(InstanceVote... votes) {
     others = List.of(votes);
     return this;
   }
@@ -474,14 +474,14 @@ public final class TestCluster {
   /** It streams, and replays that an hour later. */
   public TestCluster streamsDelayed(String name, long position) {
     Lsn held = new Lsn(position);
-    Recovery delayed = Recovery.of(held, held, "Timeout/RecoveryApplyDelay", "1h");
-    return streams(name, position, answer -> answer.recovery = delayed);
+    ReplayProgress delayed = ReplayProgress.of(held, held, "Timeout/RecoveryApplyDelay", "1h");
+    return streams(name, position, answer -> answer.replayProgress = delayed);
   }
 
   /** It streams, and queries of its clients keep it from replaying that. */
   public TestCluster streamsHeldUpBySessions(String name, long position) {
-    Recovery heldUp = new Recovery(true, new Lsn(position), Recovery.BY_SESSIONS);
-    return streams(name, position, answer -> answer.recovery = heldUp);
+    ReplayProgress heldUp = new ReplayProgress(true, new Lsn(position), ReplayProgress.BY_SESSIONS);
+    return streams(name, position, answer -> answer.replayProgress = heldUp);
   }
 
   private TestCluster streams(String name, long position, Consumer<Answer> change) {
@@ -503,7 +503,7 @@ public final class TestCluster {
         true,
         timeline,
         position,
-        answer -> answer.recovery = new Recovery(false, new Lsn(position), null));
+        answer -> answer.replayProgress = new ReplayProgress(false, new Lsn(position), null));
   }
 
   public TestCluster replayPaused(String name, long position) {
@@ -564,7 +564,7 @@ public final class TestCluster {
     private String database = "db";
     private Instant startedAt = STARTED;
     private @Nullable String receiverName;
-    private @Nullable Recovery recovery;
+    private @Nullable ReplayProgress replayProgress;
 
     private Answer(boolean inRecovery, int timeline, Lsn position) {
       this.inRecovery = inRecovery;
@@ -592,7 +592,7 @@ public final class TestCluster {
           startedAt,
           Duration.ofMillis(1),
           receiverName,
-          recovery,
+          replayProgress,
           exempt,
           null);
     }
@@ -685,45 +685,45 @@ public final class TestCluster {
       observations = observations.after(observation);
     }
     for (Map.Entry<String, TimelineHistory> known : histories.entrySet()) {
-      observations = observations.told(node(known.getKey()).id(), known.getValue());
+      observations = observations.withHistory(node(known.getKey()).id(), known.getValue());
     }
     if (successor != null) {
-      observations = observations.succeeded(node(successor).id());
+      observations = observations.withSuccessor(node(successor).id());
     }
     return lacksRoom
-        ? observations.checked(
+        ? observations.withWriteCheck(
             node("alpha").id(), new WriteCheck(NOW, new WriteCheck.NoRoom("No space left")))
         : observations;
   }
 
-  public Snapshot snapshot() {
+  public DecisionSnapshot snapshot() {
     Diagnosis diagnosis =
         diagnosed == null
-            ? Diagnoser.diagnose(observations(), NOW)
+            ? ClusterDiagnoser.diagnose(observations(), NOW)
             : new Diagnosis(diagnosed, cluster().primary(), "as the test says");
-    List<Vote> votes = new ArrayList<>(others);
-    votes.add(new Vote("here", diagnosis.kind()));
-    return new Snapshot(observations(), diagnosis, votes, circumstances, NOW);
+    List<InstanceVote> votes = new ArrayList<>(others);
+    votes.add(new InstanceVote("here", diagnosis.kind()));
+    return new DecisionSnapshot(observations(), diagnosis, votes, decisionContext, NOW);
   }
 
   /** The cluster as its primary was last seen: at position 1000 on timeline 1. */
-  public Electorate electorate() {
-    return new Electorate(
+  public PreFailoverTopology electorate() {
+    return new PreFailoverTopology(
         cluster(),
         node("alpha").id(),
         "db",
         new Lsn(1000),
         1,
-        new CommitWait(synchronous, synchronousCommit, receivers, receiverNames, exempt),
+        new SynchronousCommitConfig(synchronous, synchronousCommit, receivers, receiverNames, exempt),
         mayLive,
-        order);
+        failoverRequest);
   }
 
-  public Reading reading(String name, long position) {
+  public StandbyPosition reading(String name, long position) {
     return reading(name, position, 1);
   }
 
-  public Reading reading(String name, long position, int timeline) {
-    return new Reading(node(name), new Lsn(position), timeline, false);
+  public StandbyPosition reading(String name, long position, int timeline) {
+    return new StandbyPosition(node(name), new Lsn(position), timeline, false);
   }
 }

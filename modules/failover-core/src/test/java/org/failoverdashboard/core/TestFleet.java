@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.core.domain.FleetView;
+import org.failoverdashboard.core.domain.RegionOutageDetector;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -129,8 +129,8 @@ public final class TestFleet {
     return streaming(number);
   }
 
-  public FleetView view() {
-    return FleetView.of(seen(), regions);
+  public RegionOutageDetector view() {
+    return RegionOutageDetector.of(seen(), regions);
   }
 
   public List<ClusterObserved> seen() {
@@ -165,7 +165,7 @@ public final class TestFleet {
     ClusterObservations seen = new ClusterObservations(cluster, nodes);
     if (heard.contains(number)) {
       for (NodeObservations standby : seen.others()) {
-        seen = seen.streams(standby.node().id(), primary.address(), TestCluster.NOW - 1);
+        seen = seen.withStreaming(standby.node().id(), primary.address(), TestCluster.NOW - 1);
       }
     }
     return new ClusterObserved(seen, new Diagnosis(kind, primary.id(), "as the test says"));

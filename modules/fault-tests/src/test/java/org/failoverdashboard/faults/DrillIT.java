@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OrderService;
-import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Tag;
@@ -33,11 +33,11 @@ class DrillIT {
       lab.hosts().open();
       LabNode first = lab.primary();
       LabNode second = lab.standbys().getFirst();
-      OrderService ordering = lab.leader().observer().ordering();
+      OperationService ordering = lab.leader().observer().ordering();
       Request drill =
           new Request(lab.cluster.name(), Operation.Kind.DRILL, second.name(), List.of(), "to see");
 
-      ordering.place(drill, Actor.person("admin"), null);
+      ordering.submit(drill, Actor.person("admin"), null);
 
       lab.await("the way there", () -> lab.told("incident.rejoined").size() == 1);
       assertThat(second.isPrimary()).isTrue();

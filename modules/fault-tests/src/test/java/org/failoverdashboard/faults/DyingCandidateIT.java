@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.faults.Hold.Moment;
+import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(240)
 @Tag("slow")
-class DyingCandidateIT extends OwnLab {
+class DyingCandidateIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
     return FaultLab.plan()
@@ -35,13 +35,13 @@ class DyingCandidateIT extends OwnLab {
     long term = lab.term();
     int timeline = lab.timeline(old);
     LabNode chosen;
-    try (Hold hold = new Hold(lab.room, "one", Moment.PROMOTE)) {
+    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
       old.server().killHost();
-      lab.await("somebody is chosen", hold::reached);
-      chosen = lab.cluster.node(hold.node());
+      lab.await("somebody is chosen", failoverBreakpoint::reached);
+      chosen = lab.cluster.node(failoverBreakpoint.node());
 
       chosen.server().killHost();
-      hold.letItBeRecorded();
+      failoverBreakpoint.letItBeRecorded();
     }
 
     LabNode fresh = lab.awaitFailoverFrom(old);
@@ -67,21 +67,21 @@ class DyingCandidateIT extends OwnLab {
         "it is fenced when it returns",
         () ->
             lab.told("cluster.stray_primary_fenced").stream()
-                .anyMatch(told -> told.payload().contains(chosen.name())));
+                .anyMatch(emittedEvent -> emittedEvent.payload().contains(chosen.name())));
   }
 
   /** Scenarios 10 and 20 at once: whoever leads next finds a promotion, and nobody promoted. */
   @Test
   void scenario20_aPromotedServerThatDiesWithItsLeaderIsFollowedByTheNextInTheSameTerm() {
-    Replaced before = Replaced.from(lab);
+    FailoverAssertions before = FailoverAssertions.from(lab);
     LabNode chosen;
-    try (Succession succession = Succession.at(lab, Moment.PUBLISH)) {
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PUBLISH)) {
       before.primary().server().killHost();
-      succession.awaitTheMoment();
+      handoverFixture.awaitTheMoment();
       chosen = promoted();
 
       chosen.server().killHost();
-      succession.dieBeforeTheRecord();
+      handoverFixture.dieBeforeTheRecord();
 
       lab.await(
           "one that lives is the primary",
@@ -96,7 +96,7 @@ class DyingCandidateIT extends OwnLab {
   private LabNode promoted() {
     LabNode chosen =
         lab.cluster.nodes().stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
-    NodeId id = Nodes.node(chosen).id();
+    NodeId id = NodeFixtures.node(chosen).id();
     lab.await(
         "its standbys are seen to hold all",
         () -> lab.seats().getFirst().observer().knowsWhatIsHeld(FaultLab.CLUSTER, id));
@@ -106,13 +106,13 @@ class DyingCandidateIT extends OwnLab {
   private LabNode promotedAndDead() {
     LabNode old = lab.primary();
     LabNode chosen;
-    try (Hold hold = new Hold(lab.room, "one", Moment.PUBLISH)) {
+    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", Moment.PUBLISH)) {
       old.server().killHost();
-      lab.await("somebody is promoted", hold::reached);
+      lab.await("somebody is promoted", failoverBreakpoint::reached);
       chosen = promoted();
 
       chosen.server().killHost();
-      hold.letItBeRecorded();
+      failoverBreakpoint.letItBeRecorded();
     }
 
     lab.await(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.failoverdashboard.faults.Hold.Moment;
+import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  */
 @Timeout(240)
 @Tag("slow")
-class DyingLeaderIT extends OwnLab {
+class DyingLeaderIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
     return FaultLab.plan().observers("heir");
@@ -29,35 +29,35 @@ class DyingLeaderIT extends OwnLab {
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE", "PUBLISH"})
   void scenario10_aLeaderKilledBeforeItRecordsAStepIsFollowedByAnother(Moment moment) {
-    killed(moment, Succession::dieBeforeTheRecord);
+    killed(moment, LeaderHandoverFixture::dieBeforeTheRecord);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
   @Tag("long")
   void scenario10_aLeaderKilledBeforeItRecordsAnyOtherStepIsFollowedByAnother(Moment moment) {
-    killed(moment, Succession::dieBeforeTheRecord);
+    killed(moment, LeaderHandoverFixture::dieBeforeTheRecord);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PROMOTE"})
   void scenario10_aLeaderKilledBetweenARecordAndItsEffectIsFollowedByAnother(Moment moment) {
-    killed(moment, Succession::dieBeforeTheEffect);
+    killed(moment, LeaderHandoverFixture::dieBeforeTheEffect);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PUBLISH"})
   @Tag("long")
   void scenario10_aLeaderKilledBetweenAnyOtherRecordAndItsEffectIsFollowed(Moment moment) {
-    killed(moment, Succession::dieBeforeTheEffect);
+    killed(moment, LeaderHandoverFixture::dieBeforeTheEffect);
   }
 
-  private void killed(Moment moment, Consumer<Succession> death) {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, moment)) {
+  private void killed(Moment moment, Consumer<LeaderHandoverFixture> death) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
       before.primary().server().killHost();
 
-      death.accept(succession);
+      death.accept(handoverFixture);
 
       before.assertOnce();
     }
@@ -68,13 +68,13 @@ class DyingLeaderIT extends OwnLab {
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
   @Tag("long")
   void scenario10_theOnlyObserverGoesOnWhenItIsStartedAgain(Moment moment) {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, moment)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
       before.primary().server().killHost();
-      succession.dieWithoutHeir();
+      handoverFixture.dieWithoutHeir();
 
-      Network network = new Network(lab.cluster, lab.room, lab.time);
-      try (Seat _ = new Seat(lab.settings("again", network), network, FaultLab.CLUSTER)) {
+      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
+      try (InProcessInstance _ = new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
         before.assertOnce();
       }
     }
@@ -83,15 +83,15 @@ class DyingLeaderIT extends OwnLab {
   /** What was written there until then would be lost with a promotion that nobody has begun. */
   @Test
   void scenario10_aPrimaryThatIsBackBeforeTheOnlyObserverKeepsItsRole() {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, Moment.PROMOTE)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
-      succession.dieBeforeTheEffectWithoutHeir();
+      handoverFixture.dieBeforeTheEffectWithoutHeir();
       lab.await("it is recorded", () -> lab.room.recorded(Moment.PROMOTE));
       before.primary().server().start();
 
-      Network network = new Network(lab.cluster, lab.room, lab.time);
-      try (Seat _ = new Seat(lab.settings("again", network), network, FaultLab.CLUSTER)) {
+      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
+      try (InProcessInstance _ = new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
         before.assertNever();
       }
     }
@@ -101,10 +101,10 @@ class DyingLeaderIT extends OwnLab {
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
   @Tag("long")
   void scenario12_aControlDatabaseThatIsRestartedInTheMiddleEndsNoFailover(Moment moment) {
-    Replaced before = Replaced.from(lab);
-    try (Hold hold = new Hold(lab.room, "heir", moment)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "heir", moment)) {
       before.primary().server().killHost();
-      lab.await("it is about to record", hold::reached);
+      lab.await("it is about to record", failoverBreakpoint::reached);
       lab.room.server().killHost();
       lab.room.server().start();
 
@@ -129,14 +129,14 @@ class DyingLeaderIT extends OwnLab {
   }
 
   private void stoppedFor(Duration atLeast, Moment moment) {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, moment)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
       before.primary().server().killHost();
 
-      succession.sleepBeforeTheEffect();
+      handoverFixture.sleepBeforeTheEffect();
       before.assertOnce();
       lab.pauseShortly(atLeast);
-      succession.wake();
+      handoverFixture.wake();
 
       lab.nothingHappensFor(Duration.ofSeconds(3));
       before.assertOnce();
@@ -146,10 +146,10 @@ class DyingLeaderIT extends OwnLab {
 
   @Test
   void scenario11_ofTwoThatBelieveTheyLeadOnlyTheOneWithTheTokenActs() throws SQLException {
-    Replaced before = Replaced.from(lab);
-    Seat one = lab.seats().getFirst();
-    Network network = new Network(lab.cluster, lab.room, lab.time);
-    try (Seat two = new Seat(lab.settings("other", network), network, FaultLab.CLUSTER)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    InProcessInstance one = lab.seats().getFirst();
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
+    try (InProcessInstance two = new InProcessInstance(lab.settings("other", network), network, FaultLab.CLUSTER)) {
       lab.await("both see it", () -> two.sees() && two.says() == one.says());
       // Both hold what they believe to be a lease: the first one is not asked again.
       one.observer().standsAside(true);

@@ -6,10 +6,10 @@ import static org.failoverdashboard.lab.network.LinkFault.SILENT;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.supervise.fleet.LeaseBelief;
+import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OrderService.Request;
-import org.failoverdashboard.faults.Hold.Moment;
+import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(240)
 @Tag("slow")
-class DyingSwitchoverIT extends OwnLab {
+class DyingSwitchoverIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
     return FaultLab.plan().observers("heir");
@@ -35,27 +35,27 @@ class DyingSwitchoverIT extends OwnLab {
   @ParameterizedTest
   @EnumSource(names = {"QUIESCE", "PROMOTE"})
   void scenario10_killedBeforeItMeantToPromoteItIsUndone(Moment moment) {
-    leaderLost(moment, Succession::dieBeforeTheRecord, Replaced::assertNever);
+    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheRecord, FailoverAssertions::assertNever);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
   void scenario10_killedWhenItMeantToPromoteItIsFinished(Moment moment) {
-    leaderLost(moment, Succession::dieBeforeTheEffect, Replaced::assertOnce);
+    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertOnce);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "CUT", "QUIESCE"})
   @Tag("long")
   void scenario10_killedAfterAnEarlierRecordItIsUndone(Moment moment) {
-    leaderLost(moment, Succession::dieBeforeTheEffect, Replaced::assertNever);
+    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertNever);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT"})
   @Tag("long")
   void scenario10_killedBeforeItTouchedAnythingItIsUndone(Moment moment) {
-    leaderLost(moment, Succession::dieBeforeTheRecord, Replaced::assertNever);
+    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheRecord, FailoverAssertions::assertNever);
   }
 
   /** An order that nobody began yet is begun by the heir. */
@@ -63,28 +63,28 @@ class DyingSwitchoverIT extends OwnLab {
   @EnumSource(names = {"CLAIM", "PUBLISH", "COMPLETE"})
   @Tag("long")
   void scenario10_killedBeforeTheClaimOrAfterThePromotionItIsFinished(Moment moment) {
-    leaderLost(moment, Succession::dieBeforeTheRecord, Replaced::assertOnce);
+    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheRecord, FailoverAssertions::assertOnce);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PUBLISH"})
   @Tag("long")
   void scenario10_killedAfterItWasPublishedItIsFinished(Moment moment) {
-    leaderLost(moment, Succession::dieBeforeTheEffect, Replaced::assertOnce);
+    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertOnce);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "QUIESCE"})
   @Tag("long")
   void scenario18_aSleeperWhoseSwitchoverWasUndoneDoesNothingStaleWhenItWakes(Moment moment) {
-    leaderSleeps(moment, Replaced::assertNever);
+    leaderSleeps(moment, FailoverAssertions::assertNever);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
   @Tag("long")
   void scenario18_aSleeperWhoseSwitchoverWasFinishedDoesNothingStaleWhenItWakes(Moment moment) {
-    leaderSleeps(moment, Replaced::assertOnce);
+    leaderSleeps(moment, FailoverAssertions::assertOnce);
   }
 
   /** Nobody can lead then, and the other observer has seen it for a minute. */
@@ -96,12 +96,12 @@ class DyingSwitchoverIT extends OwnLab {
     lab.await(
         "it is known what the standbys stream from",
         () -> lab.standbys().stream().map(LabNode::name).allMatch(lab.room.texts(noted)::contains));
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, Moment.PROMOTE)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
       // Until then the heir believes that it leads, and would try to carry the switchover on.
-      lab.pauseShortly(LeaseBelief.TTL);
-      order(succession.heir());
-      succession.dieWithTheDatabase(recorded);
+      lab.pauseShortly(LocalLeaseState.TTL);
+      order(handoverFixture.heir());
+      handoverFixture.dieWithTheDatabase(recorded);
       lab.pauseShortly(Duration.ofSeconds(50));
       lab.awaitWrite();
       lab.assertNobodyWasPromoted(before.standbys());
@@ -114,19 +114,19 @@ class DyingSwitchoverIT extends OwnLab {
   /** Nobody else leads, as where it was the only one: its target's link is too slow to go on. */
   @Test
   void anObserverThatIsStoppedInTheMiddleGivesThePrimaryItsWritersBack() {
-    Replaced before = Replaced.from(lab);
-    Seat heir = lab.seats().getFirst();
-    Network network = new Network(lab.cluster, lab.room, lab.time);
-    try (Seat leaving = new Seat(lab.settings("leaving", network), network, FaultLab.CLUSTER)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    InProcessInstance heir = lab.seats().getFirst();
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
+    try (InProcessInstance leaving = new InProcessInstance(lab.settings("leaving", network), network, FaultLab.CLUSTER)) {
       lab.await("it sees them", () -> leaving.sees() && leaving.says() == heir.says());
       heir.observer().standsAside(true);
       lab.room.expireLease();
       lab.await("it leads", () -> lab.room.leader().equals("leaving"));
-      try (Hold hold = new Hold(lab.room, "leaving", Moment.QUIESCE)) {
+      try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "leaving", Moment.QUIESCE)) {
         order(heir);
-        lab.await("it is about to take the writers away", hold::reached);
+        lab.await("it is about to take the writers away", failoverBreakpoint::reached);
         before.primary().replicationProxy().fault(lab.standbys().getFirst().name(), SILENT);
-        hold.letItBeRecorded();
+        failoverBreakpoint.letItBeRecorded();
         lab.await("nobody takes writes", () -> heir.says() == Diagnosis.Kind.NO_PRIMARY);
       }
     }
@@ -137,25 +137,25 @@ class DyingSwitchoverIT extends OwnLab {
     before.assertNever();
   }
 
-  private void leaderLost(Moment moment, Consumer<Succession> death, Consumer<Replaced> expected) {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, moment)) {
-      order(succession.heir());
+  private void leaderLost(Moment moment, Consumer<LeaderHandoverFixture> death, Consumer<FailoverAssertions> expected) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
+      order(handoverFixture.heir());
 
-      death.accept(succession);
+      death.accept(handoverFixture);
 
       expected.accept(before);
     }
   }
 
-  private void leaderSleeps(Moment moment, Consumer<Replaced> expected) {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, moment)) {
-      order(succession.heir());
+  private void leaderSleeps(Moment moment, Consumer<FailoverAssertions> expected) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
+      order(handoverFixture.heir());
 
-      succession.sleepBeforeTheEffect();
+      handoverFixture.sleepBeforeTheEffect();
       expected.accept(before);
-      succession.wake();
+      handoverFixture.wake();
 
       lab.nothingHappensFor(Duration.ofSeconds(3));
       expected.accept(before);
@@ -163,10 +163,10 @@ class DyingSwitchoverIT extends OwnLab {
   }
 
   /** The heir takes the order, and whoever leads carries it out. */
-  private void order(Seat heir) {
+  private void order(InProcessInstance heir) {
     String target = lab.standbys().getFirst().name();
     Request switchover =
         new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see");
-    heir.observer().ordering().place(switchover, Actor.person("admin"), null);
+    heir.observer().ordering().submit(switchover, Actor.person("admin"), null);
   }
 }

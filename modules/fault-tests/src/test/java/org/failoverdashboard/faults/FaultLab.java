@@ -20,7 +20,7 @@ import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
@@ -50,15 +50,15 @@ final class FaultLab implements AutoCloseable {
   final Time time = new SystemTime();
   final Path directory;
   final LabCluster cluster;
-  final ControlRoom room;
+  final LabControlDatabase room;
   final LabWriter writer;
-  final Referee referee;
+  final SplitBrainDetector splitBrainDetector;
   final boolean synchronous;
   private final Policy policy;
   private final RedisServer redis;
   private final FaultProxy redisProxy;
-  private final @Nullable Hosts hosts;
-  private final List<Seat> seats = new ArrayList<>();
+  private final @Nullable RejoinTarget rejoinTarget;
+  private final List<InProcessInstance> seats = new ArrayList<>();
   private final Set<LabNode> paused = new HashSet<>();
   private boolean lossAccepted;
 
@@ -74,11 +74,11 @@ final class FaultLab implements AutoCloseable {
     redis.start();
     this.redisProxy = FaultProxy.forClients(new HostPort("127.0.0.1", redis.port()), time);
     this.cluster = LabCluster.start(plan.spec(directory), time);
-    this.room = new ControlRoom(directory);
+    this.room = new LabControlDatabase(directory);
     room.declare(cluster.name(), cluster.nodes(), policy);
-    this.hosts = plan.rejoins ? Hosts.open(cluster, directory, time) : null;
+    this.rejoinTarget = plan.rejoins ? RejoinTarget.open(cluster, directory, time) : null;
     this.writer = LabWriter.start(cluster, Duration.ofMillis(30), Duration.ofMillis(2_000), time);
-    this.referee = Referee.start(cluster.nodes(), cluster.writer(), "", time);
+    this.splitBrainDetector = SplitBrainDetector.start(cluster.nodes(), cluster.writer(), "", time);
     try {
       for (String name : plan.observers) {
         seats.add(seat(name));
@@ -150,32 +150,32 @@ final class FaultLab implements AutoCloseable {
     }
   }
 
-  private Seat seat(String name) {
-    Network network = new Network(cluster, room, time);
-    return new Seat(settings(name, network), network, CLUSTER);
+  private InProcessInstance seat(String name) {
+    InstanceNetwork network = new InstanceNetwork(cluster, room, time);
+    return new InProcessInstance(settings(name, network), network, CLUSTER);
   }
 
   /** How an observer of that name reaches everything over that network. */
-  ObserverSettings settings(String name, Network network) {
-    return new ObserverSettings(
+  LabInstanceSettings settings(String name, InstanceNetwork network) {
+    return new LabInstanceSettings(
         name,
         network.controlAddress(),
         network.addresses(),
         cluster.observer(),
         Optional.of("redis://:s3cret@" + redisProxy.address()),
-        Optional.ofNullable(hosts).map(Hosts::rejoinCommand));
+        Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand));
   }
 
   /** One more observer; it is there until the lab ends. */
-  Seat join(String name) {
-    Seat seat = seat(name);
-    seats.add(seat);
-    return seat;
+  InProcessInstance join(String name) {
+    InProcessInstance inProcessInstance = seat(name);
+    seats.add(inProcessInstance);
+    return inProcessInstance;
   }
 
   /** The hosts' own access, by which old primaries are made standbys again. */
-  Hosts hosts() {
-    return Objects.requireNonNull(hosts, "this lab was started without");
+  RejoinTarget hosts() {
+    return Objects.requireNonNull(rejoinTarget, "this lab was started without");
   }
 
   RedisServer redis() {
@@ -187,15 +187,15 @@ final class FaultLab implements AutoCloseable {
     return redisProxy;
   }
 
-  List<Seat> seats() {
+  List<InProcessInstance> seats() {
     return List.copyOf(seats);
   }
 
-  Seat leader() {
+  InProcessInstance leader() {
     await(
-        "somebody leads", () -> seats.stream().anyMatch(seat -> seat.name().equals(room.leader())));
+        "somebody leads", () -> seats.stream().anyMatch(inProcessInstance -> inProcessInstance.name().equals(room.leader())));
     String name = room.leader();
-    return seats.stream().filter(seat -> seat.name().equals(name)).findFirst().orElseThrow();
+    return seats.stream().filter(inProcessInstance -> inProcessInstance.name().equals(name)).findFirst().orElseThrow();
   }
 
   /** The published primary. */
@@ -225,7 +225,7 @@ final class FaultLab implements AutoCloseable {
 
   /** Gives that fault to the links between a node and all observers. */
   void observersTo(LabNode node, LinkFault fault) {
-    seats.forEach(seat -> seat.network().to(node).fault(fault));
+    seats.forEach(inProcessInstance -> inProcessInstance.network().to(node).fault(fault));
   }
 
   /** Gives that fault to the links between a node and its standbys. */
@@ -234,16 +234,16 @@ final class FaultLab implements AutoCloseable {
   }
 
   /** What any observer told of that type. */
-  List<Told> told(String type) {
+  List<EmittedEvent> told(String type) {
     return seats.stream()
-        .flatMap(seat -> seat.told().stream())
-        .filter(told -> told.type().equals(type))
+        .flatMap(inProcessInstance -> inProcessInstance.told().stream())
+        .filter(emittedEvent -> emittedEvent.type().equals(type))
         .toList();
   }
 
   /** A column of a node's row in the inventory, as an operator sets it. */
   void declare(LabNode node, String column, Object value) {
-    room.execute("update node set " + column + " = ? where id = ?", value, Nodes.id(node.name()));
+    room.execute("update node set " + column + " = ? where id = ?", value, NodeFixtures.id(node.name()));
     refresh();
   }
 
@@ -260,7 +260,7 @@ final class FaultLab implements AutoCloseable {
 
   /** Every observer reads the inventory now. */
   void refresh() {
-    seats.forEach(seat -> seat.observer().refresh());
+    seats.forEach(inProcessInstance -> inProcessInstance.observer().refresh());
   }
 
   void assertPrimary(LabNode expected) {
@@ -288,7 +288,7 @@ final class FaultLab implements AutoCloseable {
       assertNobodyWasPromoted(standbys);
       pauseShortly(Duration.ofMillis(100));
     }
-    assertThat(referee.overlaps()).as("two primaries at once").isEmpty();
+    assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
   }
 
   /** Those that run as standbys now; asked behind their proxies. */
@@ -365,8 +365,8 @@ final class FaultLab implements AutoCloseable {
       judge();
     }
     lossAccepted = false;
-    referee.forget();
-    seats.forEach(Seat::forget);
+    splitBrainDetector.forget();
+    seats.forEach(InProcessInstance::forget);
   }
 
   private void mend() {
@@ -374,10 +374,10 @@ final class FaultLab implements AutoCloseable {
       room.server().start();
     }
     room.readOnly(false);
-    seats.forEach(seat -> {
-      seat.network().heal();
-      seat.time().jump(Duration.ZERO);
-      seat.observer().standsAside(false);
+    seats.forEach(inProcessInstance -> {
+      inProcessInstance.network().heal();
+      inProcessInstance.time().jump(Duration.ZERO);
+      inProcessInstance.observer().standsAside(false);
     });
     redisProxy.heal();
     await("no failover runs", () -> room.failovers(CLUSTER, "RUNNING") == 0);
@@ -398,8 +398,8 @@ final class FaultLab implements AutoCloseable {
     room.execute("update cluster set paused = false");
     room.execute("update node set maintenance = false, promotion = 'ALLOWED'");
     policy(policy);
-    if (hosts != null) {
-      hosts.shut();
+    if (rejoinTarget != null) {
+      rejoinTarget.shut();
     }
     awaitHealthy();
   }
@@ -408,9 +408,9 @@ final class FaultLab implements AutoCloseable {
   void judge() throws SQLException {
     awaitWrite();
     LabNode primary = primary();
-    assertThat(referee.overlaps()).as("two primaries at once").isEmpty();
+    assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
     assertThat(writer.lostRows(primary)).as("rows lost by the writer").isEmpty();
-    assertThat(referee.lostOn(primary)).as("rows lost by the referee").isEmpty();
+    assertThat(splitBrainDetector.lostOn(primary)).as("rows lost by the referee").isEmpty();
   }
 
   void awaitHealthy() {
@@ -419,11 +419,11 @@ final class FaultLab implements AutoCloseable {
         () -> {
           long term = term();
           return seats.stream()
-              .allMatch(seat ->
-                  seat.sees()
-                      && seat.says() == Diagnosis.Kind.HEALTHY
-                      && seat.observer().knowsWhatIsHeld(CLUSTER)
-                      && seat.view().term() == term);
+              .allMatch(inProcessInstance ->
+                  inProcessInstance.sees()
+                      && inProcessInstance.says() == Diagnosis.Kind.HEALTHY
+                      && inProcessInstance.observer().knowsWhatIsHeld(CLUSTER)
+                      && inProcessInstance.view().term() == term);
         });
     leader();
   }
@@ -432,16 +432,16 @@ final class FaultLab implements AutoCloseable {
   String state() {
     Stream<String> diagnoses =
         seats.stream()
-            .map(seat ->
-                seat.name()
-                    + (seat.sees()
-                        ? " (term " + seat.view().term() + "): " + seat.diagnosis()
+            .map(inProcessInstance ->
+                inProcessInstance.name()
+                    + (inProcessInstance.sees()
+                        ? " (term " + inProcessInstance.view().term() + "): " + inProcessInstance.diagnosis()
                         : " sees nothing"));
     Stream<String> events =
         seats.stream()
-            .flatMap(seat ->
-                seat.told().stream()
-                    .map(told -> seat.name() + " told " + told.type() + ": " + told.reason()));
+            .flatMap(inProcessInstance ->
+                inProcessInstance.told().stream()
+                    .map(emittedEvent -> inProcessInstance.name() + " told " + emittedEvent.type() + ": " + emittedEvent.reason()));
     Stream<String> nodes =
         cluster.nodes().stream()
             .map(node ->
@@ -462,11 +462,11 @@ final class FaultLab implements AutoCloseable {
 
   @Override
   public void close() {
-    referee.close();
+    splitBrainDetector.close();
     writer.close();
-    seats.forEach(Seat::close);
-    if (hosts != null) {
-      hosts.close();
+    seats.forEach(InProcessInstance::close);
+    if (rejoinTarget != null) {
+      rejoinTarget.close();
     }
     cluster.close();
     room.close();

@@ -32,10 +32,10 @@ class LastStandbyIT {
         "it is refused",
         () ->
             lab.told("incident.blocked").stream()
-                .anyMatch(told -> told.actor().equals("loss-not-allowed")));
+                .anyMatch(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed")));
     assertThat(lab.told("incident.blocked"))
-        .filteredOn(told -> told.actor().equals("loss-not-allowed"))
-        .allSatisfy(told -> assertThat(told.reason()).containsPattern("at least [1-9][\\d.]* k?B"));
+        .filteredOn(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed"))
+        .allSatisfy(emittedEvent -> assertThat(emittedEvent.reason()).containsPattern("at least [1-9][\\d.]* k?B"));
     lab.nothingHappensFor(Duration.ofSeconds(2));
   }
 
@@ -60,9 +60,9 @@ class LastStandbyIT {
     lab.await("it stops", () -> !lab.told("incident.blocked").isEmpty());
     lab.nothingHappensFor(Duration.ofSeconds(3));
     assertThat(lab.told("incident.blocked"))
-        .anySatisfy(told -> {
-          assertThat(told.actor()).isEqualTo("competing-histories");
-          assertThat(told.reason()).contains(forked.name());
+        .anySatisfy(emittedEvent -> {
+          assertThat(emittedEvent.actor()).isEqualTo("competing-histories");
+          assertThat(emittedEvent.reason()).contains(forked.name());
         });
   }
 }

@@ -24,7 +24,7 @@ class LostPrimaryIT {
     lab.assertTerm(term + 1);
     assertThat(lab.told("incident.confirmed"))
         .singleElement()
-        .satisfies(told -> assertThat(told.actor()).isEqualTo("primary-dead"));
+        .satisfies(emittedEvent -> assertThat(emittedEvent.actor()).isEqualTo("primary-dead"));
   }
 
   @Test
@@ -56,10 +56,10 @@ class LostPrimaryIT {
     lab.await(
         "the old primary is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
     lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.referee.since(old, frozen)).as("acknowledged by the old primary").isEmpty();
+    assertThat(lab.splitBrainDetector.since(old, frozen)).as("acknowledged by the old primary").isEmpty();
     lab.assertPrimary(fresh);
     assertThat(lab.told("cluster.stray_primary_fenced"))
-        .allSatisfy(told -> assertThat(told.actor()).isEqualTo("stray-primary"));
+        .allSatisfy(emittedEvent -> assertThat(emittedEvent.actor()).isEqualTo("stray-primary"));
   }
 
   @Test
@@ -70,7 +70,7 @@ class LostPrimaryIT {
 
     lab.await(
         "every observer says unreachable",
-        () -> lab.seats().stream().allMatch(seat -> seat.says() == Kind.PRIMARY_UNREACHABLE));
+        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
     lab.nothingHappensFor(Duration.ofSeconds(4));
     assertThat(lab.leader().diagnosis().evidence()).contains("still replicating to");
     lab.awaitWrite();
@@ -85,7 +85,7 @@ class LostPrimaryIT {
 
     lab.await(
         "every observer says unreachable",
-        () -> lab.seats().stream().allMatch(seat -> seat.says() == Kind.PRIMARY_UNREACHABLE));
+        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
     lab.nothingHappensFor(Duration.ofSeconds(3));
     lab.awaitWrite();
     lab.assertPrimary(primary);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OrderService.Request;
-import org.failoverdashboard.faults.Hold.Moment;
+import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(240)
 @Tag("slow")
-class LostRecordsIT extends OwnLab {
+class LostRecordsIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
     return FaultLab.plan().observers("one");
@@ -29,10 +29,10 @@ class LostRecordsIT extends OwnLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH", "COMPLETE"})
   void aFailoverWhoseRecordsAreLostInTheMiddleIsFinished(Moment moment) {
-    Replaced before = Replaced.from(lab);
-    try (Hold hold = new Hold(lab.room, "one", moment)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", moment)) {
       before.primary().server().killHost();
-      loseRecords(hold, before);
+      loseRecords(failoverBreakpoint, before);
     }
 
     assertFinished(before);
@@ -42,7 +42,7 @@ class LostRecordsIT extends OwnLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
   void aFailoverThatHasEndedAndOfWhichTheLastRecordsAreLostEndsAgain(Moment lost) {
-    Replaced before = Replaced.from(lab);
+    FailoverAssertions before = FailoverAssertions.from(lab);
     before.primary().server().killHost();
     LabNode fresh = before.assertOnce();
 
@@ -55,14 +55,14 @@ class LostRecordsIT extends OwnLab {
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "CUT"})
   void whereTheLeaderIsLostAsWellTheStandbysBearWitnessAgain(Moment lost) {
-    Replaced before = Replaced.from(lab);
+    FailoverAssertions before = FailoverAssertions.from(lab);
     lab.await(
         "it is kept what the standbys stream from",
         () -> lab.room.text("select count(*) from node_upstream").equals("2"));
-    try (Succession succession = Succession.at(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
 
-      succession.dieWithTheRecordsFrom(lost, before);
+      handoverFixture.dieWithTheRecordsFrom(lost, before);
 
       LabNode fresh = lab.awaitFailoverFrom(before.primary());
       lab.awaitWrite();
@@ -74,11 +74,11 @@ class LostRecordsIT extends OwnLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE"})
   void whereTheLeaderIsLostAfterThePromotionNobodyElseIsPromoted(Moment lost) {
-    Replaced before = Replaced.from(lab);
-    try (Succession succession = Succession.at(lab, Moment.COMPLETE)) {
+    FailoverAssertions before = FailoverAssertions.from(lab);
+    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.COMPLETE)) {
       before.primary().server().killHost();
 
-      succession.dieWithTheRecordsFrom(lost, before);
+      handoverFixture.dieWithTheRecordsFrom(lost, before);
 
       assertFinished(before);
     }
@@ -87,24 +87,24 @@ class LostRecordsIT extends OwnLab {
   /** Its order is still there, and must not begin anew with standbys that are cut. */
   @Test
   void aSwitchoverWhoseRecordsAreLostInTheMiddleIsUndone() {
-    Replaced before = Replaced.from(lab);
+    FailoverAssertions before = FailoverAssertions.from(lab);
     String target = lab.standbys().getFirst().name();
-    try (Hold hold = new Hold(lab.room, "one", Moment.PROMOTE)) {
+    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
       lab.seats()
           .getFirst()
           .observer()
           .ordering()
-          .place(
+          .submit(
               new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see"),
               Actor.person("admin"),
               null);
-      loseRecords(hold, before);
+      loseRecords(failoverBreakpoint, before);
     }
 
     before.assertNever();
   }
 
-  private void assertFinished(Replaced before) {
+  private void assertFinished(FailoverAssertions before) {
     LabNode fresh = lab.awaitFailoverFrom(before.primary());
     lab.awaitWrite();
     assertThat(lab.timeline(fresh)).as("promoted once").isEqualTo(before.timeline() + 1);
@@ -116,9 +116,9 @@ class LostRecordsIT extends OwnLab {
                 .allMatch(node -> node.streamsFrom(fresh)));
   }
 
-  private void loseRecords(Hold hold, Replaced before) {
-    lab.await("it is about to record", hold::reached);
-    hold.letNothingBeRecorded();
+  private void loseRecords(FailoverBreakpoint failoverBreakpoint, FailoverAssertions before) {
+    lab.await("it is about to record", failoverBreakpoint::reached);
+    failoverBreakpoint.letNothingBeRecorded();
     lab.room.forgetFrom(Moment.CLAIM, before);
   }
 }

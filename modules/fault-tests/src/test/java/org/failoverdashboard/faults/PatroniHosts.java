@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
@@ -219,7 +219,7 @@ final class PatroniHosts implements AutoCloseable {
   private Path home(String name) throws IOException {
     Path home = directory.resolve(name);
     if (!Files.exists(home)) {
-      RunAs.detect().own(Files.createDirectory(home));
+      ProcessUser.detect().chown(Files.createDirectory(home));
     }
     return home;
   }
@@ -231,7 +231,7 @@ final class PatroniHosts implements AutoCloseable {
     running.put(
         name,
         ChildProcess.start(
-            RunAs.detect(), command, environment, home, directory.resolve(name + ".log")));
+            ProcessUser.detect(), command, environment, home, directory.resolve(name + ".log")));
   }
 
   private Map<String, Object> settings(String name) throws IOException {

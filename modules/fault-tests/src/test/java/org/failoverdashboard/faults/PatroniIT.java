@@ -25,11 +25,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -69,16 +69,16 @@ class PatroniIT {
   void patroniDecidesAndTakesWhatIsOrderedHere()
       throws IOException, InterruptedException, SQLException {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2", "n3");
-        ControlRoom room = new ControlRoom(directory.resolve("room"))) {
+        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
       await("three members", () -> hosts.well().size() == 3);
       declare(room, LAB, hosts);
-      try (Observer observer = observer(room, hosts).start();
+      try (LabInstance labInstance = observer(room, hosts).start();
           Writer writer = new Writer(PatroniHosts.url(hosts))) {
-        await("it is found", () -> finds(observer, "patroni-undeclared"));
+        await("it is found", () -> finds(labInstance, "patroni-undeclared"));
         room.execute("update cluster set patroni = ?, version = version + 1", hosts.api());
-        await("it takes orders", () -> finds(observer, "patroni"));
+        await("it takes orders", () -> finds(labInstance, "patroni"));
 
-        switchesOver(observer, room, hosts);
+        switchesOver(labInstance, room, hosts);
         restarts(room, hosts);
         assertThat(writer.missing()).isEmpty();
 
@@ -88,9 +88,9 @@ class PatroniIT {
         assertThat(writer.missing()).as("after its host was lost").isEmpty();
         isParted(room, hosts);
         assertThat(writer.missing()).as("after the network was parted").isEmpty();
-        failsOver(observer, room, hosts);
+        failsOver(labInstance, room, hosts);
         assertThat(writer.missing()).as("after an ordered failover").isEmpty();
-        pauses(observer, hosts);
+        pauses(labInstance, hosts);
 
         assertThat(room.text("select count(*)::text from failover")).isEqualTo("0");
         assertThat(told)
@@ -105,15 +105,15 @@ class PatroniIT {
   void whoeverPatroniPromotesOfTwoIsFollowedThoughItLacksSomething()
       throws IOException, InterruptedException, SQLException {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
-        ControlRoom room = new ControlRoom(directory.resolve("room"))) {
+        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
       await("two members", () -> hosts.well().size() == 2);
       declare(room, LAB, hosts);
       room.execute("update cluster set patroni = ?", hosts.api());
-      try (Observer observer = observer(room, hosts).start();
+      try (LabInstance labInstance = observer(room, hosts).start();
           Writer writer = new Writer(PatroniHosts.url(hosts))) {
         String lost = hosts.well().getFirst();
         String heir = hosts.well().getLast();
-        await("it is found", () -> finds(observer, "patroni"));
+        await("it is found", () -> finds(labInstance, "patroni"));
         await("it is published", () -> room.published(LAB).equals(lost));
 
         writer.cutReplication();
@@ -133,7 +133,7 @@ class PatroniIT {
     Path east = Files.createDirectory(directory.resolve("east"));
     Path west = Files.createDirectory(directory.resolve("west"));
     try (PatroniHosts main = new PatroniHosts(east, "n1", "n2");
-        ControlRoom room = new ControlRoom(directory.resolve("room"))) {
+        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
       await("the main cluster", () -> main.well().size() == 2);
       String leader = main.well().getFirst();
       main.ask(leader, "PATCH", "/config", "{\"slots\": {\"away\": {\"type\": \"physical\"}}}");
@@ -146,25 +146,25 @@ class PatroniIT {
         declare(room, "west", standby);
         room.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
         room.execute("update cluster set patroni = ? where name = 'west'", standby.api());
-        ObserverSettings first = settings("first", room, main, standby);
-        try (ChildObserver child = ChildObserver.start(first, () -> {}, directory);
-            Observer observer = observer(room, main, standby)) {
+        LabInstanceSettings first = settings("first", room, main, standby);
+        try (ChildInstance child = ChildInstance.start(first, () -> {}, directory);
+            LabInstance labInstance = observer(room, main, standby)) {
           await("it leads", () -> !room.texts("select holder from lease").isEmpty());
-          observer.start();
+          labInstance.start();
           await("it is published", () -> !room.texts(PUBLISHED, LAB).isEmpty());
           try (Writer writer = new Writer(PatroniHosts.url(main, standby));
               Writers writers = new Writers(main, standby)) {
-            changePlaces(observer, LAB, "west", () -> {});
+            changePlaces(labInstance, LAB, "west", () -> {});
             assertThat(main.standsBy()).isTrue();
             assertThat(room.texts(PUBLISHED, LAB)).as("who is led there").isEmpty();
             await(
                 "it misses no primary",
-                () -> observer.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
+                () -> labInstance.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
             assertThat(room.published("west")).isEqualTo(standby.well().getFirst());
             assertThat(writer.missing()).as("after it was moved").isEmpty();
 
             changePlaces(
-                observer,
+                labInstance,
                 "west",
                 LAB,
                 () -> {
@@ -188,17 +188,17 @@ class PatroniIT {
     Path east = Files.createDirectory(directory.resolve("east"));
     Path west = Files.createDirectory(directory.resolve("west"));
     try (PatroniHosts main = new PatroniHosts(east, "n1");
-        ControlRoom room = new ControlRoom(directory.resolve("room"))) {
+        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
       await("the main cluster", () -> main.well().size() == 1);
       Map<String, Object> follows = Map.of("host", PatroniHosts.host("n1"), "port", main.port());
       try (PatroniHosts standby = new PatroniHosts(west, follows, "w4");
-          Observer observer = observer(room, main, standby)) {
+          LabInstance labInstance = observer(room, main, standby)) {
         await("the standby cluster", () -> standby.well().size() == 1);
         declare(room, LAB, main);
         declare(room, "west", standby);
         room.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
         room.execute("update cluster set patroni = ? where name = 'west'", standby.api());
-        observer.start();
+        labInstance.start();
         await("it is published", () -> !room.texts(PUBLISHED, LAB).isEmpty());
         main.kill("n1");
         main.kill("etcd");
@@ -213,45 +213,45 @@ class PatroniIT {
         main.start("n1");
         await("the old one follows", main::standsBy);
         await(
-            "it misses no primary", () -> observer.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
+            "it misses no primary", () -> labInstance.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
         await("nobody is led there", () -> room.texts(PUBLISHED, LAB).isEmpty());
         assertThat(room.published("west")).isEqualTo("w4");
       }
     }
   }
 
-  private void changePlaces(Observer observer, String from, String to, Runnable meanwhile) {
+  private void changePlaces(LabInstance labInstance, String from, String to, Runnable meanwhile) {
     Request request = new Request(from, Operation.Kind.SWITCHOVER, to, List.of(), "a new region");
     Actor admin = Actor.person("admin");
     await(
         "it is possible",
-        () -> observer.ordering().wouldDecide(request, admin).outcome() == Outcome.SWITCH_OVER);
-    UUID id = observer.ordering().place(request, admin, null);
+        () -> labInstance.ordering().dryRun(request, admin).outcome() == DecisionOutcome.SWITCH_OVER);
+    UUID id = labInstance.ordering().submit(request, admin, null);
     meanwhile.run();
-    await("its end", () -> operation(observer, id).endedAt() != null);
-    assertThat(operation(observer, id).state())
-        .as(operation(observer, id).outcome())
+    await("its end", () -> operation(labInstance, id).endedAt() != null);
+    assertThat(operation(labInstance, id).state())
+        .as(operation(labInstance, id).outcome())
         .isEqualTo(Operation.State.COMPLETED);
   }
 
-  private void switchesOver(Observer observer, ControlRoom room, PatroniHosts hosts) {
+  private void switchesOver(LabInstance labInstance, LabControlDatabase room, PatroniHosts hosts) {
     String from = hosts.well().getFirst();
     String to = hosts.well().getLast();
     await("it is published", () -> room.published(LAB).equals(from));
     Request request = new Request(LAB, Operation.Kind.SWITCHOVER, to, List.of(), "a new kernel");
     Actor admin = Actor.person("admin");
 
-    assertThat(observer.ordering().wouldDecide(request, admin).outcome())
-        .isEqualTo(Outcome.SWITCH_OVER);
+    assertThat(labInstance.ordering().dryRun(request, admin).outcome())
+        .isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(hosts.well().getFirst()).as("a dry run has no effect").isEqualTo(from);
 
-    UUID id = observer.ordering().place(request, admin, null);
-    await("its end", () -> operation(observer, id).endedAt() != null);
+    UUID id = labInstance.ordering().submit(request, admin, null);
+    await("its end", () -> operation(labInstance, id).endedAt() != null);
 
-    assertThat(operation(observer, id).state())
-        .as(operation(observer, id).outcome())
+    assertThat(operation(labInstance, id).state())
+        .as(operation(labInstance, id).outcome())
         .isEqualTo(Operation.State.COMPLETED);
-    assertThat(operation(observer, id).outcome()).contains("Successfully switched over to");
+    assertThat(operation(labInstance, id).outcome()).contains("Successfully switched over to");
     assertThat(hosts.well().getFirst()).isEqualTo(to);
     assertThat(room.published(LAB)).isEqualTo(to);
     assertThat(told.stream().filter(it -> it.incident() != null).map(DomainEvent::type))
@@ -265,7 +265,7 @@ class PatroniIT {
   }
 
   /** As {@code patronictl restart} asks for it. */
-  private void restarts(ControlRoom room, PatroniHosts hosts)
+  private void restarts(LabControlDatabase room, PatroniHosts hosts)
       throws IOException, InterruptedException {
     String leader = hosts.well().getFirst();
     hosts.ask(leader, "POST", "/restart", "{}");
@@ -274,7 +274,7 @@ class PatroniIT {
     assertThat(room.published(LAB)).isEqualTo(leader);
   }
 
-  private void losesItsHost(ControlRoom room, PatroniHosts hosts) throws IOException {
+  private void losesItsHost(LabControlDatabase room, PatroniHosts hosts) throws IOException {
     String lost = hosts.well().getFirst();
     hosts.kill(lost);
     await(
@@ -286,7 +286,7 @@ class PatroniIT {
   }
 
   /** Its leader cannot tell anybody any more that it lives, and its clients still reach it. */
-  private void isParted(ControlRoom room, PatroniHosts hosts) {
+  private void isParted(LabControlDatabase room, PatroniHosts hosts) {
     // In its synchronous mode Patroni promotes no other.
     await("a synchronous standby", () -> hosts.synchronous().isPresent());
     String parted = hosts.well().getFirst();
@@ -302,48 +302,48 @@ class PatroniIT {
   }
 
   /** Before it would do so by itself, which takes it 20 s here. */
-  private void failsOver(Observer observer, ControlRoom room, PatroniHosts hosts)
+  private void failsOver(LabInstance labInstance, LabControlDatabase room, PatroniHosts hosts)
       throws IOException {
     String lost = hosts.well().getFirst();
     String heir = hosts.synchronous().orElseThrow();
     hosts.kill(lost);
-    await("it is seen", () -> observer.view(LAB).diagnosis().kind().lost());
+    await("it is seen", () -> labInstance.view(LAB).diagnosis().kind().primaryLost());
     Request request = new Request(LAB, Operation.Kind.FAILOVER, heir, List.of(), "no power");
 
-    UUID id = observer.ordering().place(request, Actor.person("admin"), null);
-    await("its end", () -> operation(observer, id).endedAt() != null);
+    UUID id = labInstance.ordering().submit(request, Actor.person("admin"), null);
+    await("its end", () -> operation(labInstance, id).endedAt() != null);
 
-    assertThat(operation(observer, id).state())
-        .as(operation(observer, id).outcome())
+    assertThat(operation(labInstance, id).state())
+        .as(operation(labInstance, id).outcome())
         .isEqualTo(Operation.State.COMPLETED);
     assertThat(room.published(LAB)).isEqualTo(heir);
     hosts.start(lost);
     await("three members", () -> hosts.well().size() == 3);
   }
 
-  private void pauses(Observer observer, PatroniHosts hosts) throws InterruptedException {
-    observer.pause(LAB, true);
+  private void pauses(LabInstance labInstance, PatroniHosts hosts) throws InterruptedException {
+    labInstance.pause(LAB, true);
     assertThat(hosts.paused()).isTrue();
-    observer.pause(LAB, false);
+    labInstance.pause(LAB, false);
     assertThat(hosts.paused()).isFalse();
   }
 
-  private static Operation operation(Observer observer, UUID id) {
-    return observer.ordering().operation(id).orElseThrow();
+  private static Operation operation(LabInstance labInstance, UUID id) {
+    return labInstance.ordering().operation(id).orElseThrow();
   }
 
-  private static boolean finds(Observer observer, String check) {
-    return observer.readying().of(new ClusterId(Nodes.id(LAB))).stream()
+  private static boolean finds(LabInstance labInstance, String check) {
+    return labInstance.readying().latest(new ClusterId(NodeFixtures.id(LAB))).stream()
         .flatMap(it -> it.findings().stream())
         .map(Finding::check)
         .anyMatch(check::equals);
   }
 
-  private static void declare(ControlRoom room, String cluster, PatroniHosts hosts) {
+  private static void declare(LabControlDatabase room, String cluster, PatroniHosts hosts) {
     room.execute("insert into region values ('eu', 'eu', 0, 0, 'eu') on conflict do nothing");
     room.execute(
         "insert into cluster (id, name, policy, term) values (?, ?, '{}', 1)",
-        Nodes.id(cluster),
+        NodeFixtures.id(cluster),
         cluster);
     for (String name : hosts.names()) {
       room.execute(
@@ -352,8 +352,8 @@ class PatroniIT {
                             db_name, password_reference, replication_host, replication_port)
           values (?, ?, ?, 'eu', ?, ?, 'ALLOWED', 'postgres', 'postgres', 'env:UNUSED', ?, ?)
           """,
-          Nodes.id(name),
-          Nodes.id(cluster),
+          NodeFixtures.id(name),
+          NodeFixtures.id(cluster),
           name,
           PatroniHosts.host(name),
           hosts.port(),
@@ -362,12 +362,12 @@ class PatroniIT {
     }
   }
 
-  private Observer observer(ControlRoom room, PatroniHosts... hosts) {
-    return new Observer(settings("one", room, hosts), time, told::add);
+  private LabInstance observer(LabControlDatabase room, PatroniHosts... hosts) {
+    return new LabInstance(settings("one", room, hosts), time, told::add);
   }
 
-  private static ObserverSettings settings(
-      String observer, ControlRoom room, PatroniHosts... clusters) {
+  private static LabInstanceSettings settings(
+      String observer, LabControlDatabase room, PatroniHosts... clusters) {
     Map<String, HostPort> nodes = new HashMap<>();
     for (PatroniHosts hosts : clusters) {
       hosts
@@ -376,7 +376,7 @@ class PatroniIT {
     }
     HostPort control = new HostPort("127.0.0.1", room.server().port());
     Credentials signIn = new Credentials("postgres", "x", "postgres");
-    return new ObserverSettings(
+    return new LabInstanceSettings(
         observer, control, nodes, signIn, Optional.empty(), Optional.empty());
   }
 

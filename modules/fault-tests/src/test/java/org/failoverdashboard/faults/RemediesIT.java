@@ -13,7 +13,7 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -34,7 +34,7 @@ class RemediesIT {
   void aUserWithoutRightsGetsThemOneAfterTheOther() throws SQLException {
     LabSpec spec = LabSpec.synchronous(CLUSTER, directory, "eu", "us", "ap");
     try (LabCluster cluster = LabCluster.start(spec, time);
-        ControlRoom room = new ControlRoom(directory)) {
+        LabControlDatabase room = new LabControlDatabase(directory)) {
       SqlClient primary = SqlClient.on(cluster.nodes().getFirst());
       LabNode full = cluster.nodes().getLast();
       primary.execute(
@@ -48,22 +48,22 @@ class RemediesIT {
       full.server().restart();
       room.declare(CLUSTER, cluster.nodes(), Policies.quick());
 
-      try (Observer observer = new Observer(settings(cluster, room), time, event -> {}).start()) {
+      try (LabInstance labInstance = new LabInstance(settings(cluster, room), time, event -> {}).start()) {
         for (String check : List.of("right-to-see", "right-to-promote", "right-to-fence")) {
-          primary.execute(statement(observer, check));
-          awaitRidOf(observer, check);
+          primary.execute(statement(labInstance, check));
+          awaitRidOf(labInstance, check);
         }
 
-        String right = statement(observer, "slots-missing-synchronous");
+        String right = statement(labInstance, "slots-missing-synchronous");
         primary.execute("grant alter system on parameter primary_slot_name to newcomer");
-        assertThat(statement(observer, "slots-missing")).isEqualTo(right);
+        assertThat(statement(labInstance, "slots-missing")).isEqualTo(right);
         primary.execute(right);
         Eventually.holds(
             "only room is missing",
             FaultLab.LIMIT,
-            () -> !statement(observer, "slots-missing").equals(right));
+            () -> !statement(labInstance, "slots-missing").equals(right));
 
-        SqlClient.on(full).execute(statement(observer, "slots-missing"));
+        SqlClient.on(full).execute(statement(labInstance, "slots-missing"));
         full.server().restart();
         Eventually.holds(
             "the program has made the slot",
@@ -71,13 +71,13 @@ class RemediesIT {
             () ->
                 SqlClient.on(full)
                     .holds("select count(*) = 1 from pg_replication_slots where slot_name = 'us'"));
-        awaitRidOf(observer, "slots-missing");
+        awaitRidOf(labInstance, "slots-missing");
       }
     }
   }
 
-  private static ObserverSettings settings(LabCluster cluster, ControlRoom room) {
-    return new ObserverSettings(
+  private static LabInstanceSettings settings(LabCluster cluster, LabControlDatabase room) {
+    return new LabInstanceSettings(
         "one",
         room.server().address(),
         cluster.nodes().stream().collect(Collectors.toMap(LabNode::name, LabNode::address)),
@@ -86,18 +86,18 @@ class RemediesIT {
         Optional.empty());
   }
 
-  private static String statement(Observer observer, String check) {
-    Eventually.holds(check, FaultLab.LIMIT, () -> found(observer, check).isPresent());
-    return Objects.requireNonNull(found(observer, check).orElseThrow().statement());
+  private static String statement(LabInstance labInstance, String check) {
+    Eventually.holds(check, FaultLab.LIMIT, () -> found(labInstance, check).isPresent());
+    return Objects.requireNonNull(found(labInstance, check).orElseThrow().statement());
   }
 
-  private static void awaitRidOf(Observer observer, String check) {
-    Eventually.holds("no more " + check, FaultLab.LIMIT, () -> found(observer, check).isEmpty());
+  private static void awaitRidOf(LabInstance labInstance, String check) {
+    Eventually.holds("no more " + check, FaultLab.LIMIT, () -> found(labInstance, check).isEmpty());
   }
 
-  private static Optional<Finding> found(Observer observer, String check) {
+  private static Optional<Finding> found(LabInstance labInstance, String check) {
     try {
-      return observer.readying().now(new ClusterId(Nodes.id(CLUSTER))).stream()
+      return labInstance.readying().now(new ClusterId(NodeFixtures.id(CLUSTER))).stream()
           .flatMap(readiness -> readiness.findings().stream())
           .filter(finding -> finding.check().equals(check))
           .findFirst();

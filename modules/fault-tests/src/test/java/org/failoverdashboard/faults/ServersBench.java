@@ -17,7 +17,7 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.faults.DrawnTrial.Templates;
+import org.failoverdashboard.faults.RandomTrial.Templates;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +80,7 @@ final class ServersBench {
         places.acquire();
         threads.execute(() -> {
           try {
-            if (!one(DrawnCluster.of(seed, version), templates, directory, time)) {
+            if (!one(RandomCluster.of(seed, version), templates, directory, time)) {
               wrong.add(seed);
             }
           } finally {
@@ -96,13 +96,13 @@ final class ServersBench {
     return version >= EMBEDDED ? null : Path.of("/usr/lib/postgresql/" + version);
   }
 
-  private static boolean one(DrawnCluster drawn, Templates templates, Path directory, Time time) {
+  private static boolean one(RandomCluster drawn, Templates templates, Path directory, Time time) {
     Path own = directory.resolve("seed-" + drawn.seed());
     long began = time.nanoTime();
-    DrawnTrial trial = new DrawnTrial(drawn, time);
+    RandomTrial trial = new RandomTrial(drawn, time);
     List<String> broken;
     try {
-      broken = DrawnVerdict.of(drawn, trial.run(templates, own));
+      broken = RandomTrialVerifier.of(drawn, trial.run(templates, own));
     } catch (SQLException | IOException | RuntimeException failure) {
       failure.printStackTrace();
       broken = List.of("the trial could not run: " + failure);

@@ -37,7 +37,7 @@ final class StoredInventory extends FixedInventory {
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-  private final ObserverSettings settings;
+  private final LabInstanceSettings settings;
   private final DataSource database;
   private final ControlDatabase control;
   private final Runnable changed;
@@ -45,7 +45,7 @@ final class StoredInventory extends FixedInventory {
   private volatile List<Cluster> clusters = List.of();
 
   StoredInventory(
-      ObserverSettings settings, DataSource database, ControlDatabase control, Runnable changed) {
+      LabInstanceSettings settings, DataSource database, ControlDatabase control, Runnable changed) {
     this.settings = settings;
     this.database = database;
     this.control = control;
@@ -72,10 +72,10 @@ final class StoredInventory extends FixedInventory {
   public void refresh() {
     try {
       List<Cluster> read = read();
-      control.answered();
+      control.reportAvailable();
       take(known -> read.stream().map(cluster -> newest(cluster, known)).toList());
     } catch (SQLException unreadable) {
-      control.silent(String.valueOf(unreadable.getMessage()));
+      control.reportUnavailable(String.valueOf(unreadable.getMessage()));
     }
   }
 

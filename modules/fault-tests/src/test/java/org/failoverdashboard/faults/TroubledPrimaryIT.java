@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.WedgedDisk;
+import org.failoverdashboard.lab.StalledDisk;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,7 +140,7 @@ class TroubledPrimaryIT {
 
   private static boolean everybodyIsRejected(FaultLab lab, String why) {
     return lab.seats().stream()
-        .map(Seat::diagnosis)
+        .map(InProcessInstance::diagnosis)
         .allMatch(it -> it.kind() == Kind.PRIMARY_REJECTING && it.evidence().contains(why));
   }
 
@@ -148,10 +148,10 @@ class TroubledPrimaryIT {
   void scenario15_aWedgedDiskIsAStateOfItsOwnAndOnlyToldWhereThePolicySaysSo(FaultLab lab) {
     LabNode primary = lab.primary();
     lab.policy(Policies.with(Policies.quick(), "on_writes_stalled", "alert"));
-    try (WedgedDisk _ = WedgedDisk.under(primary, lab.time)) {
+    try (StalledDisk _ = StalledDisk.under(primary, lab.time)) {
       lab.await(
           "every observer says so",
-          () -> lab.seats().stream().allMatch(seat -> seat.says() == Kind.WRITES_STALLED));
+          () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.WRITES_STALLED));
       lab.nothingHappensFor(Duration.ofSeconds(3));
       assertThat(lab.told("cluster.writes_stalled")).isNotEmpty();
     }
@@ -163,7 +163,7 @@ class TroubledPrimaryIT {
   void scenario15_aWedgedDiskIsLeftWhereThePolicySaysSoAndNothingAcknowledgedIsLost(FaultLab lab) {
     LabNode old = lab.primary();
     lab.policy(Policies.with(Policies.quick(), "on_writes_stalled", "fail_over"));
-    try (WedgedDisk _ = WedgedDisk.under(old, lab.time)) {
+    try (StalledDisk _ = StalledDisk.under(old, lab.time)) {
       LabNode fresh = lab.awaitFailoverFrom(old);
       lab.awaitWrite();
       lab.assertPrimary(fresh);

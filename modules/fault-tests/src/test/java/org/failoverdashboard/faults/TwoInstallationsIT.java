@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(360)
 @Tag("slow")
 class TwoInstallationsIT {
-  private static final ClusterId ORDERS = new ClusterId(Nodes.id(CLUSTER));
+  private static final ClusterId ORDERS = new ClusterId(NodeFixtures.id(CLUSTER));
 
   /** What stands on a server of whoever holds it. */
   private static final String HOLD =
@@ -38,10 +38,10 @@ class TwoInstallationsIT {
   @Test
   void aSecondInstallationOnlyWatchesUntilItIsOrderedToTakeOver() throws SQLException {
     try (FaultLab lab = FaultLab.plan().observers("one").start(directory);
-        ControlRoom room = new ControlRoom(directory.resolve("copy"))) {
+        LabControlDatabase room = new LabControlDatabase(directory.resolve("copy"))) {
       lab.await("it is held", () -> !FaultLab.text(lab.primary(), HOLD).isEmpty());
       room.declare(CLUSTER, lab.cluster.nodes(), Policies.quick());
-      try (Seat copy = copy(lab, room)) {
+      try (InProcessInstance copy = copy(lab, room)) {
         lab.await("the copy only watches", () -> onlyWatches(copy));
         assertThat(replaced(lab, lab.room)).isNotEqualTo(lab.cluster.nodes().getFirst());
         lab.await(
@@ -57,7 +57,7 @@ class TwoInstallationsIT {
                 "the other one is retired");
         lab.await("the other one only watches", () -> onlyWatches(lab.seats().getFirst()));
         lab.await(
-            "the copy has looked anew", () -> copy.observer().readying().of(ORDERS).isPresent());
+            "the copy has looked anew", () -> copy.observer().readying().latest(ORDERS).isPresent());
         assertThat(onlyWatches(copy)).as("it waits until that has noticed").isTrue();
         room.execute("update take_over set ordered_at = ordered_at - interval '1 hour'");
         lab.await("the copy acts", () -> !onlyWatches(copy));
@@ -86,20 +86,20 @@ class TwoInstallationsIT {
   void aSwitchoverIsLeftToWhomItWasOrderedOf() throws SQLException {
     Policy onOrder = Policies.with(Policies.quick(), "automatic_failover", false);
     try (FaultLab lab = FaultLab.plan().observers("one").policy(onOrder).start(directory);
-        ControlRoom room = new ControlRoom(directory.resolve("copy"))) {
+        LabControlDatabase room = new LabControlDatabase(directory.resolve("copy"))) {
       room.declare(CLUSTER, lab.cluster.nodes(), onOrder);
-      try (Seat copy = copy(lab, room)) {
-        lab.await("the copy has looked", () -> copy.observer().readying().of(ORDERS).isPresent());
+      try (InProcessInstance copy = copy(lab, room)) {
+        lab.await("the copy has looked", () -> copy.observer().readying().latest(ORDERS).isPresent());
         lab.await("the copy leads its own", () -> room.leader().equals("copy"));
         assertThat(onlyWatches(copy)).as("nobody holds it").isFalse();
         LabNode old = lab.primary();
 
-        try (Hold promotion = new Hold(lab.room, "one", Hold.Moment.PROMOTE)) {
+        try (FailoverBreakpoint promotion = new FailoverBreakpoint(lab.room, "one", FailoverBreakpoint.Moment.PROMOTE)) {
           lab.seats()
               .getFirst()
               .observer()
               .ordering()
-              .place(
+              .submit(
                   new Request(
                       CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(), "its host is serviced"),
                   Actor.person("admin"),
@@ -141,7 +141,7 @@ class TwoInstallationsIT {
       lab.room.execute(
           "update cluster set term = ?, primary_node = ?, paused = true",
           term - 1,
-          Nodes.id(old.name()));
+          NodeFixtures.id(old.name()));
       lab.room.expireLease();
       old.server().start();
 
@@ -160,10 +160,10 @@ class TwoInstallationsIT {
     return FaultLab.text(node, HOLD).contains("term " + term + ",");
   }
 
-  private static Seat copy(FaultLab lab, ControlRoom room) {
-    Network network = new Network(lab.cluster, room, lab.time);
-    return new Seat(
-        new ObserverSettings(
+  private static InProcessInstance copy(FaultLab lab, LabControlDatabase room) {
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, room, lab.time);
+    return new InProcessInstance(
+        new LabInstanceSettings(
             "copy",
             network.controlAddress(),
             network.addresses(),
@@ -174,12 +174,12 @@ class TwoInstallationsIT {
         CLUSTER);
   }
 
-  private static boolean onlyWatches(Seat seat) {
-    return seat.observer().readying().of(ORDERS).filter(Readiness::watchedOnly).isPresent();
+  private static boolean onlyWatches(InProcessInstance inProcessInstance) {
+    return inProcessInstance.observer().readying().latest(ORDERS).filter(Readiness::watchedOnly).isPresent();
   }
 
   /** The primary dies, and whoever that control database belongs to replaces it. */
-  private static LabNode replaced(FaultLab lab, ControlRoom room) {
+  private static LabNode replaced(FaultLab lab, LabControlDatabase room) {
     LabNode old = lab.primary();
     old.server().killHost();
     lab.await("another primary is published", () -> !room.published(CLUSTER).equals(old.name()));

@@ -94,7 +94,7 @@ public final class DemoTopology {
   }
 
   private static PolicyForm mayLose(long bytes) {
-    return PolicyForm.losing(bytes, null, null);
+    return PolicyForm.fastest(bytes, null, null);
   }
 
   private static NodeForm node(LabCluster cluster, LabNode node, boolean primary) {

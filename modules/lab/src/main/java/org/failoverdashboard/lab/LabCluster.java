@@ -149,7 +149,7 @@ public final class LabCluster implements AutoCloseable {
   public boolean rejoin(String node, String primary) {
     rejoining.lock();
     try {
-      return new Rejoin(this, node(node), node(primary)).run();
+      return new LabRejoin(this, node(node), node(primary)).run();
     } finally {
       rejoining.unlock();
     }

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ public record LabSpec(
     Map<String, String> parameters,
     int walSegmentMegabytes,
     Path directory,
-    RunAs user,
+    ProcessUser user,
     boolean proxied,
     @Nullable Path installed) {
 
@@ -72,7 +72,7 @@ public record LabSpec(
         Map.of(),
         WAL_SEGMENT_MEGABYTES,
         directory,
-        RunAs.detect(),
+        ProcessUser.detect(),
         true,
         null);
   }

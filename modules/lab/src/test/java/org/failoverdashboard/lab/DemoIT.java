@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.lab.control.LabClient;
-import org.failoverdashboard.lab.control.LabControl;
-import org.failoverdashboard.lab.network.Latency;
+import org.failoverdashboard.lab.control.LabControlServer;
+import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.Tag;
@@ -27,9 +27,9 @@ class DemoIT {
     assertThatThrownBy(() -> LabClient.in(directory))
         .hasMessageContaining("No lab is running here");
     LabCluster orders = LabCluster.start(DemoTopology.orders(directory), time);
-    Latency.apply(orders, DemoTopology.OBSERVER_REGION);
+    RegionLatency.apply(orders, DemoTopology.OBSERVER_REGION);
     try (Lab lab = new Lab(List.of(orders), time);
-        LabControl control = LabControl.start(lab, directory, time)) {
+        LabControlServer control = LabControlServer.start(lab, directory, time)) {
       lab.startWriters(Duration.ofMillis(50), Duration.ofSeconds(2));
       LabClient client = LabClient.in(directory);
       assertThat(roles(client)).containsExactly("primary", "standby", "standby");

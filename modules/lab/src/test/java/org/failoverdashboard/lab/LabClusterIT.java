@@ -8,9 +8,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.fixture.SqlClient;
-import org.failoverdashboard.lab.network.Latency;
+import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
-import org.failoverdashboard.lab.writers.Gap;
+import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -64,13 +64,13 @@ class LabClusterIT {
   @Test
   void aCommitWaitsForTheNearestOtherRegion() {
     try (LabCluster cluster = LabCluster.start(orders(), time)) {
-      Latency.apply(cluster, "eu-central-1");
+      RegionLatency.apply(cluster, "eu-central-1");
       try (LabWriter writer = LabWriter.start(cluster, Duration.ZERO, PATIENCE, time)) {
         awaitCommits(cluster, writer, 10);
         List<AcknowledgedCommit> commits = writer.acknowledged();
-        Duration roundTrip = Latency.oneWay("eu-central-1", "us-east-1").multipliedBy(2);
+        Duration roundTrip = RegionLatency.oneWay("eu-central-1", "us-east-1").multipliedBy(2);
         for (int i = 1; i < commits.size(); i++) {
-          assertThat(new Gap(commits.get(i - 1), commits.get(i)).length())
+          assertThat(new CommitGap(commits.get(i - 1), commits.get(i)).length())
               .isGreaterThanOrEqualTo(roundTrip);
         }
       }

@@ -13,8 +13,8 @@ final class LabCommand {
 
   private LabCommand() {}
 
-  static void run(List<String> arguments, Environment environment) {
-    Arguments parsed = Arguments.parse(arguments, OPTIONS);
+  static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, OPTIONS);
     if (parsed.words().size() != 3) {
       throw new LauncherException(
           "Usage: ./failover lab COMMAND CLUSTER NODE. The commands are kill, stop,"
@@ -23,7 +23,7 @@ final class LabCommand {
     Map<String, String> parameters = new HashMap<>(parsed.options());
     parameters.put("cluster", parsed.words().get(1));
     parameters.put("node", parsed.words().get(2));
-    LabClient lab = LabClient.in(Demo.directory(environment));
-    environment.console().say(lab.command(parsed.words().getFirst(), parameters));
+    LabClient lab = LabClient.in(DemoCommand.directory(commandContext));
+    commandContext.console().print(lab.command(parsed.words().getFirst(), parameters));
   }
 }

@@ -8,56 +8,56 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.lab.LabException;
-import org.failoverdashboard.launcher.add.Add;
-import org.failoverdashboard.launcher.backup.Backup;
-import org.failoverdashboard.launcher.backup.Restore;
-import org.failoverdashboard.launcher.kubernetes.Services;
+import org.failoverdashboard.launcher.add.AddCommand;
+import org.failoverdashboard.launcher.backup.BackupCommand;
+import org.failoverdashboard.launcher.backup.RestoreCommand;
+import org.failoverdashboard.launcher.kubernetes.KubernetesServiceController;
 
 /** Runs one command of {@code ./failover}. */
 public final class Main {
   /** Limits Flyway's output. The reference keeps the logger from being garbage collected. */
-  private static final Logger TABLES = Logger.getLogger("org.flywaydb");
+  private static final Logger FLYWAY_LOG = Logger.getLogger("org.flywaydb");
 
   /** Commands that work without read access to the installation's settings files. */
-  private static final Set<String> ANYBODYS = Set.of("add", "demo", "lab", "status");
+  private static final Set<String> UNPRIVILEGED_COMMANDS = Set.of("add", "demo", "lab", "status");
 
   private Main() {}
 
   public static void main(String[] arguments) {
-    carryOut(Main::run, arguments);
+    runAndExit(Main::run, arguments);
   }
 
   /** Runs a command and exits the JVM. A failure prints a message and exits with status 1. */
-  public static void carryOut(BiConsumer<List<String>, Environment> command, String... arguments) {
-    TABLES.setLevel(Level.WARNING);
-    boolean anybodys = arguments.length > 0 && ANYBODYS.contains(arguments[0]);
+  public static void runAndExit(BiConsumer<List<String>, CommandContext> command, String... arguments) {
+    FLYWAY_LOG.setLevel(Level.WARNING);
+    boolean anybodys = arguments.length > 0 && UNPRIVILEGED_COMMANDS.contains(arguments[0]);
     try {
       List<String> given = List.of(arguments);
-      command.accept(given, Environment.ofProcess(given, anybodys));
+      command.accept(given, CommandContext.ofProcess(given, anybodys));
     } catch (LauncherException | EmbeddedServerException | LabException | UncheckedIOException e) {
-      System.err.println(Sentence.of(e));
+      System.err.println(CliErrorFormatter.of(e));
       System.exit(1);
     }
     System.exit(0);
   }
 
-  private static void run(List<String> arguments, Environment environment) {
+  private static void run(List<String> arguments, CommandContext commandContext) {
     if (arguments.isEmpty()) {
       throw new LauncherException("No command given. Run ./failover help to list the commands.");
     }
     List<String> rest = arguments.subList(1, arguments.size());
     switch (arguments.getFirst()) {
-      case "demo" -> Demo.run(rest, environment);
-      case "lab" -> LabCommand.run(rest, environment);
-      case "start" -> Start.run(rest, environment);
-      case "serve" -> Serve.run(rest, environment);
-      case "add" -> Add.run(rest, environment);
-      case "status" -> Status.run(environment);
-      case "backup" -> Backup.run(rest, environment);
-      case "restore" -> Restore.run(rest, environment);
-      case "rotate-key" -> RotateKey.run(rest, environment);
-      case "services" -> Services.run(rest, environment);
-      case "verify-history" -> VerifyHistory.run(rest, environment);
+      case "demo" -> DemoCommand.run(rest, commandContext);
+      case "lab" -> LabCommand.run(rest, commandContext);
+      case "start" -> StartCommand.run(rest, commandContext);
+      case "serve" -> ServeCommand.run(rest, commandContext);
+      case "add" -> AddCommand.run(rest, commandContext);
+      case "status" -> StatusCommand.run(commandContext);
+      case "backup" -> BackupCommand.run(rest, commandContext);
+      case "restore" -> RestoreCommand.run(rest, commandContext);
+      case "rotate-key" -> RotateKeyCommand.run(rest, commandContext);
+      case "services" -> KubernetesServiceController.run(rest, commandContext);
+      case "verify-history" -> VerifyHistoryCommand.run(rest, commandContext);
       default ->
           throw new LauncherException(
               "Unknown command '"

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.Platform;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 
 /** Creates and locks state directories, so that only one process uses each at a time. */
 public final class StateDirectory {
@@ -26,7 +26,7 @@ public final class StateDirectory {
    */
   public static Path of(Path repository, String name) {
     Path place = repository.resolve(".failover").resolve(name);
-    if (!RunAs.detect().isStranger() && Files.isWritable(repository)) {
+    if (!ProcessUser.detect().isDifferentUser() && Files.isWritable(repository)) {
       return place;
     }
     String unique = Integer.toHexString((place + System.getProperty("user.name")).hashCode());
@@ -34,8 +34,8 @@ public final class StateDirectory {
   }
 
   /** Locks and empties the directory. The lock file is outside it, so that it is not deleted. */
-  public static void takeEmpty(Path directory, String whatRuns) {
-    take(directory, directory.resolveSibling(directory.getFileName() + ".lock"), whatRuns);
+  public static void lockAndClear(Path directory, String whatRuns) {
+    lock(directory, directory.resolveSibling(directory.getFileName() + ".lock"), whatRuns);
     try {
       BinaryCache.deleteTree(directory);
       create(directory);
@@ -45,18 +45,18 @@ public final class StateDirectory {
   }
 
   /**
-   * Locks the directory like {@link #take(Path, String)}, but does not create it if a precondition
+   * Locks the directory like {@link #lock(Path, String)}, but does not create it if a precondition
    * fails, because an upgrade may need to move data to that path.
    *
    * @param requirements checks the preconditions. An existing directory is locked first, so that a
    *     running instance is not reported as a port conflict
    */
-  static void take(Path directory, String whatRuns, Runnable requirements) {
+  static void lock(Path directory, String whatRuns, Runnable requirements) {
     boolean missing = !Files.exists(directory);
     if (missing) {
       requirements.run();
     }
-    take(directory, whatRuns);
+    lock(directory, whatRuns);
     if (!missing) {
       requirements.run();
     }
@@ -67,12 +67,12 @@ public final class StateDirectory {
    *
    * @throws LauncherException if another process holds the lock
    */
-  public static void take(Path directory, String whatRuns) {
+  public static void lock(Path directory, String whatRuns) {
     Platform.refuseRoot(directory);
-    take(directory, directory.resolve("in-use.lock"), whatRuns);
+    lock(directory, directory.resolve("in-use.lock"), whatRuns);
   }
 
-  private static void take(Path directory, Path lock, String whatRuns) {
+  private static void lock(Path directory, Path lock, String whatRuns) {
     try {
       create(directory);
       FileLock held = new RandomAccessFile(lock.toFile(), "rw").getChannel().tryLock();
@@ -91,7 +91,7 @@ public final class StateDirectory {
               : "create it: sudo install -d -o %s -m 700 %s";
       throw new LauncherException(
           "Cannot use %s: %s. Specify a directory that you own, or "
-                  .formatted(directory, Sentence.reason(e))
+                  .formatted(directory, CliErrorFormatter.reason(e))
               + remedy.formatted(System.getProperty("user.name"), directory),
           e);
     }
@@ -104,7 +104,7 @@ public final class StateDirectory {
 
   private static void create(Path directory) throws IOException {
     Files.createDirectories(directory);
-    boolean stranger = RunAs.detect().isStranger();
+    boolean stranger = ProcessUser.detect().isDifferentUser();
     Files.setPosixFilePermissions(
         directory, PosixFilePermissions.fromString(stranger ? "rwx--x--x" : "rwx------"));
   }

@@ -32,7 +32,7 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,7 +161,7 @@ final class ReleaseIT {
       assertThat(directory.resolve("data/control.proved"))
           .as("so the next start removes what an upgrade of PostgreSQL left")
           .exists();
-      ProgramClient client = ProgramClient.of(URI.create("http://127.0.0.1:" + port), PASSWORD);
+      DashboardClient client = DashboardClient.of(URI.create("http://127.0.0.1:" + port), PASSWORD);
       assertThat(page("/login.xhtml").body()).contains("<form");
       assertThat(client.get("/api/v1/incidents?limit=100").path("items"))
           .hasSizeGreaterThanOrEqualTo(expected.path("incidents").size());

@@ -15,7 +15,7 @@ final class SettingAliasesTest {
           Map<String, String> resolved = SettingAliases.resolve(Map.of(name, "7"));
 
           assertThat(resolved).hasSize(1).doesNotContainKey(name).containsValue("7");
-          assertThat(Settings.unread(resolved)).isEmpty();
+          assertThat(SettingsLoader.ignoredSettingWarnings(resolved)).isEmpty();
         });
   }
 

@@ -17,7 +17,7 @@ class StateDirectoryTest {
   void nothingIsWrittenOutsideOfTheDirectory() throws IOException {
     Path given = Files.createDirectory(parent.resolve("given"));
 
-    StateDirectory.take(given, "The program");
+    StateDirectory.lock(given, "The program");
 
     assertThat(parent.toFile().list()).containsExactly("given");
   }
@@ -26,7 +26,7 @@ class StateDirectoryTest {
   void aPlaceThatCannotBeUsedComesWithTheCommandThatHelps() throws IOException {
     Path file = Files.createFile(parent.resolve("file"));
 
-    assertThatThrownBy(() -> StateDirectory.take(file.resolve("data"), "The program"))
+    assertThatThrownBy(() -> StateDirectory.lock(file.resolve("data"), "The program"))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("sudo install -d -o");
   }

@@ -10,17 +10,17 @@ import org.failoverdashboard.regions.api.time.Time;
 public final class TestEnvironment {
   private TestEnvironment() {}
 
-  public static Environment here() {
+  public static CommandContext here() {
     return with(Map.of());
   }
 
-  public static Environment with(Map<String, String> variables) {
+  public static CommandContext with(Map<String, String> variables) {
     return with(variables, System.out);
   }
 
-  public static Environment with(Map<String, String> variables, PrintStream out) {
+  public static CommandContext with(Map<String, String> variables, PrintStream out) {
     Time time = new SystemTime();
-    return new Environment(
-        Path.of("../..").toAbsolutePath(), variables, time, new Console(out, time));
+    return new CommandContext(
+        Path.of("../..").toAbsolutePath(), variables, time, new CliConsole(out, time));
   }
 }

@@ -45,7 +45,7 @@ final class BalancedProfileScenariosTest {
     try (Stage stage = balanced(Stage.ANY_1)) {
       stage.fault(1, "shut down:", stage.server(1)::shutDown);
       stage.run(2);
-      stage.world.failOver(stage.spec, null, Set.of());
+      stage.simulationRun.failOver(stage.spec, null, Set.of());
       stage.run(3);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }
@@ -77,9 +77,9 @@ final class BalancedProfileScenariosTest {
       stage.fault(
           1,
           "isolated:",
-          () -> stage.world.isolate("orders-1", stage.world.othersThan("orders-1")));
+          () -> stage.simulationRun.isolate("orders-1", stage.simulationRun.othersThan("orders-1")));
       stage.run(2);
-      stage.world.network().healAll();
+      stage.simulationRun.network().healAll();
       stage.run(15);
       assertThat(stage.term()).isEqualTo(1);
       assertThat(stage.diagnosis()).isEqualTo("HEALTHY");
@@ -89,7 +89,7 @@ final class BalancedProfileScenariosTest {
   @Test
   void firewallRejectDoesNotCreateASecondWriter() {
     try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
-      stage.world.reject("orders-1");
+      stage.simulationRun.reject("orders-1");
       stage.run(90);
       assertThat(stage.term()).isEqualTo(1);
       assertThat(stage.blockedBy()).contains("silent-without-quorum");
@@ -99,7 +99,7 @@ final class BalancedProfileScenariosTest {
   @Test
   void firewallRejectFailsOverWhenAQuorumStopsCommits() {
     try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.world.reject("orders-1");
+      stage.simulationRun.reject("orders-1");
       stage.run(6);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }
@@ -120,7 +120,7 @@ final class BalancedProfileScenariosTest {
   @Test
   void primaryThatReturnsWithOldDataIsReplaced() {
     try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
-      stage.world.restartWithOldData("orders-1", Duration.ofSeconds(1));
+      stage.simulationRun.restartWithOldData("orders-1", Duration.ofSeconds(1));
       stage.run(5);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_DEAD");
       stage.run(10);

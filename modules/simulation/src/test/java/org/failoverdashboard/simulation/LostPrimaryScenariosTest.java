@@ -8,10 +8,10 @@ import static org.failoverdashboard.simulation.Stage.policy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.simulation.postgres.Server;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
-import org.failoverdashboard.simulation.world.Machine;
+import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,8 +46,8 @@ final class LostPrimaryScenariosTest {
   @Test
   void row2AHungPrimaryIsReplacedAndFencedWhenItWakes() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.withoutRejoin();
-      stage.world.stubbornClient("orders-1", "orders-1");
+      stage.simulationRun.withoutRejoin();
+      stage.simulationRun.stubbornClient("orders-1", "orders-1");
       stage.fault(1, "hangs:", stage.server(1)::hang);
       stage.run(5);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
@@ -61,9 +61,9 @@ final class LostPrimaryScenariosTest {
   @Test
   void row5APrimaryCutOffIsReplacedWhereTheCutStandbysFormAQuorum() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      List<String> others = stage.world.othersThan("orders-1");
-      stage.world.stubbornClient("orders-1", "orders-1");
-      stage.fault(1, "cut off:", () -> stage.world.isolate("orders-1", others));
+      List<String> others = stage.simulationRun.othersThan("orders-1");
+      stage.simulationRun.stubbornClient("orders-1", "orders-1");
+      stage.fault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", others));
       stage.run(5);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }
@@ -72,9 +72,9 @@ final class LostPrimaryScenariosTest {
   @Test
   void row5APrimaryCutOffIsNotReplacedWhereNothingExcludesLoss() {
     try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
-      List<String> others = stage.world.othersThan("orders-1");
-      stage.world.stubbornClient("orders-1", "orders-1");
-      stage.fault(1, "cut off:", () -> stage.world.isolate("orders-1", others));
+      List<String> others = stage.simulationRun.othersThan("orders-1");
+      stage.simulationRun.stubbornClient("orders-1", "orders-1");
+      stage.fault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", others));
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -88,27 +88,27 @@ final class LostPrimaryScenariosTest {
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       String second = stage.primary();
-      stage.fault(1, "killed:", stage.world.server(second)::kill);
+      stage.fault(1, "killed:", stage.simulationRun.server(second)::kill);
       stage.run(5);
       assertThat(stage.primary()).isEqualTo(second);
       assertThat(stage.term()).isEqualTo(2);
       assertThat(stage.blockedBy()).contains("vetoed");
-      stage.world.server(second).start(RECOVERY);
+      stage.simulationRun.server(second).start(RECOVERY);
       stage.run(5);
-      assertThat(stage.world.server(second).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.server(second).takesWrites()).isTrue();
     }
   }
 
   @Test
   void row20AStandbyThatDiesWhileItIsPromotedIsFollowedByTheNext() {
     try (Stage stage = Stage.with(fiveNodes(), 1)) {
-      stage.world.onPromotion(
-          server -> stage.world.fault(server.name(), "killed while promoted:", server::kill));
+      stage.simulationRun.onPromotion(
+          server -> stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(20);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.world.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
   }
 
@@ -116,8 +116,8 @@ final class LostPrimaryScenariosTest {
   @Test
   void row20TheLastOfThreeIsPromotedAndWaitsForAStandby() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.onPromotion(
-          server -> stage.world.fault(server.name(), "killed while promoted:", server::kill));
+      stage.simulationRun.onPromotion(
+          server -> stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(40);
       assertThat(stage.primary()).isEqualTo("orders-3");
@@ -130,16 +130,16 @@ final class LostPrimaryScenariosTest {
   @Test
   void row20AStandbyThatDiesWithItsLeaderWhileItIsPromotedIsFollowedByTheNext() {
     try (Stage stage = Stage.with(fiveNodes(), 2)) {
-      Machine leader = stage.leader();
-      stage.world.onPromotion(server -> {
-        stage.world.fault(server.name(), "killed while promoted:", server::kill);
+      InstanceHost leader = stage.leader();
+      stage.simulationRun.onPromotion(server -> {
+        stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill);
         leader.crash();
       });
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(40);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.world.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
   }
 
@@ -148,36 +148,36 @@ final class LostPrimaryScenariosTest {
   @ValueSource(ints = {1, 2})
   void row20APromotedServerThatDiedAndReturnsIsFenced(int observers) {
     try (Stage stage = Stage.with(fiveNodes(), observers)) {
-      stage.world.withoutRejoin();
-      List<Server> died = new ArrayList<>();
-      stage.world.onPromotion(server -> {
+      stage.simulationRun.withoutRejoin();
+      List<SimulatedServer> died = new ArrayList<>();
+      stage.simulationRun.onPromotion(server -> {
         died.add(server);
         killOnceItHasLeftRecovery(stage, server);
       });
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(20);
-      Server promoted = died.getFirst();
+      SimulatedServer promoted = died.getFirst();
       assertThat(promoted.standby()).isFalse();
       assertThat(stage.primary()).isNotIn("orders-1", promoted.name());
       assertThat(stage.term()).isEqualTo(2);
 
-      stage.world.stubbornClient(promoted.name(), promoted.name());
+      stage.simulationRun.stubbornClient(promoted.name(), promoted.name());
       promoted.start(RECOVERY);
       stage.run(20);
       assertThat(promoted.takesWrites()).isFalse();
-      assertThat(stage.world.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
 
-      stage.world.withRejoin();
+      stage.simulationRun.withRejoin();
       stage.run(90); // it is tried ever more seldom
-      assertThat(promoted.receiver().streamsFrom(stage.world.published(stage.spec))).isTrue();
+      assertThat(promoted.receiver().streamsFrom(stage.simulationRun.published(stage.spec))).isTrue();
     }
   }
 
-  private static void killOnceItHasLeftRecovery(Stage stage, Server server) {
+  private static void killOnceItHasLeftRecovery(Stage stage, SimulatedServer server) {
     if (server.standby()) {
-      stage.world.scheduler().afterNanos(100_000, () -> killOnceItHasLeftRecovery(stage, server));
+      stage.simulationRun.scheduler().afterNanos(100_000, () -> killOnceItHasLeftRecovery(stage, server));
     } else {
-      stage.world.fault(server.name(), "killed when promoted:", server::kill);
+      stage.simulationRun.fault(server.name(), "killed when promoted:", server::kill);
     }
   }
 
@@ -189,16 +189,16 @@ final class LostPrimaryScenariosTest {
   @Test
   void row21AnOldPrimaryThatReturnsIsFencedAndMadeAStandby() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.withoutRejoin();
+      stage.simulationRun.withoutRejoin();
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(3);
       stage.server(1).start(RECOVERY);
       stage.run(5);
       assertThat(stage.told("cluster.stray_primary_fenced")).isPositive();
-      stage.world.withRejoin();
+      stage.simulationRun.withRejoin();
       stage.run(30);
       assertThat(stage.told("incident.rejoined")).isEqualTo(1);
-      assertThat(stage.server(1).receiver().streamsFrom(stage.world.published(stage.spec)))
+      assertThat(stage.server(1).receiver().streamsFrom(stage.simulationRun.published(stage.spec)))
           .isTrue();
     }
   }

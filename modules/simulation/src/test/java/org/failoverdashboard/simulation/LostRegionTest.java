@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.simulation.observer.Sabotage;
-import org.failoverdashboard.simulation.postgres.Server;
+import org.failoverdashboard.simulation.observer.DisabledSafeguard;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
-import org.failoverdashboard.simulation.records.RecordsServer;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
-import org.failoverdashboard.simulation.world.Machine;
+import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,11 +45,11 @@ final class LostRegionTest {
     LOST_WITH_THE_RECORDS(
         false,
         fleet -> {
-          fleet.stage.world.control().phase(RecordsServer.Phase.DOWN);
+          fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.DOWN);
           fleet.lose(fleet.home);
           fleet.stage.run(8);
           assertThat(fleet.untouched()).as("nobody is promoted without records").isTrue();
-          fleet.stage.world.control().phase(RecordsServer.Phase.UP);
+          fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.UP);
         }),
 
     /** Its primaries live, and an observer with them. */
@@ -71,7 +71,7 @@ final class LostRegionTest {
     WITH_ITS_NEIGHBOUR(
         false,
         fleet -> {
-          fleet.stage.world.failureDomain("atlantic", fleet.home, fleet.neighbour());
+          fleet.stage.simulationRun.failureDomain("atlantic", fleet.home, fleet.neighbour());
           fleet.lose(fleet.home, fleet.neighbour());
         }),
 
@@ -84,13 +84,13 @@ final class LostRegionTest {
     UNSEEN(
         true,
         fleet ->
-            fleet.stage.world.fault(
+            fleet.stage.simulationRun.fault(
                 "no observer reaches " + fleet.home,
                 () ->
                     fleet
                         .servers(fleet.home)
                         .forEach(
-                            it -> fleet.stage.world.isolate(it.name(), fleet.stage.observers()))));
+                            it -> fleet.stage.simulationRun.isolate(it.name(), fleet.stage.observers()))));
 
     private final boolean brake;
     private final Consumer<Fleet> happens;
@@ -139,7 +139,7 @@ final class LostRegionTest {
   }
 
   private static void run(int clusters, String region, Trouble trouble) {
-    try (Fleet fleet = new Fleet(clusters, region, Sabotage.NONE)) {
+    try (Fleet fleet = new Fleet(clusters, region, DisabledSafeguard.NONE)) {
       trouble.happens.accept(fleet);
       if (trouble.brake) {
         fleet.stage.run(8);
@@ -151,13 +151,13 @@ final class LostRegionTest {
       }
       fleet.mend();
       fleet.within(
-          60, "all is whole", () -> FinalState.of(fleet.stage.world) == FinalState.HEALTHY);
+          60, "all is whole", () -> FinalState.of(fleet.stage.simulationRun) == FinalState.HEALTHY);
     }
   }
 
   @Test
   void withoutTheBrakeWhoeverIsAloneWouldActBlindly() {
-    try (Fleet fleet = new Fleet(FEW, "eu", Sabotage.STORM_IGNORED)) {
+    try (Fleet fleet = new Fleet(FEW, "eu", DisabledSafeguard.STORM_IGNORED)) {
       Trouble.ALONE.happens.accept(fleet);
       fleet.stage.run(12);
       assertThat(fleet.untouched()).isFalse();
@@ -173,12 +173,12 @@ final class LostRegionTest {
     private final List<ClusterSpec> clusters;
     private final Stage stage;
 
-    Fleet(int count, String home, Sabotage sabotage) {
+    Fleet(int count, String home, DisabledSafeguard disabledSafeguard) {
       this.home = home;
       this.clusters = IntStream.range(0, count).mapToObj(this::cluster).toList();
-      this.stage = Stage.with(clusters, OBSERVERS, sabotage);
+      this.stage = Stage.with(clusters, OBSERVERS, disabledSafeguard);
       for (int i = 0; i < OBSERVERS; i++) {
-        stage.world.place(stage.world.machines().get(i), REGIONS.get(i));
+        stage.simulationRun.place(stage.simulationRun.machines().get(i), REGIONS.get(i));
       }
       stage.run(2);
     }
@@ -202,49 +202,49 @@ final class LostRegionTest {
       return region(REGIONS.indexOf(home) + 3);
     }
 
-    private List<Server> servers(String... regions) {
+    private List<SimulatedServer> servers(String... regions) {
       return clusters.stream()
           .flatMap(spec -> spec.cluster().nodes().stream())
           .filter(node -> Set.of(regions).contains(node.region()))
           .map(Node::name)
-          .map(stage.world::server)
+          .map(stage.simulationRun::server)
           .toList();
     }
 
-    private List<Machine> observers(String... regions) {
-      return stage.world.machines().stream()
-          .filter(machine -> Set.of(regions).contains(stage.world.place(machine)))
+    private List<InstanceHost> observers(String... regions) {
+      return stage.simulationRun.machines().stream()
+          .filter(instanceHost -> Set.of(regions).contains(stage.simulationRun.place(instanceHost)))
           .toList();
     }
 
     void lose(String... regions) {
-      stage.world.fault(
+      stage.simulationRun.fault(
           String.join(" and ", regions) + " lost",
           () -> {
-            servers(regions).forEach(Server::powerOff);
-            observers(regions).forEach(Machine::crash);
+            servers(regions).forEach(SimulatedServer::powerOff);
+            observers(regions).forEach(InstanceHost::crash);
           });
     }
 
     /** Everything there lives, and reaches nobody elsewhere. */
     void cutOff(boolean withTheRecords) {
-      List<String> inside = new ArrayList<>(servers(home).stream().map(Server::name).toList());
-      List<String> watching = observers(home).stream().map(Machine::host).toList();
+      List<String> inside = new ArrayList<>(servers(home).stream().map(SimulatedServer::name).toList());
+      List<String> watching = observers(home).stream().map(InstanceHost::host).toList();
       List<String> others = new ArrayList<>(stage.observers());
       others.removeAll(watching);
-      stage.world.fault(
+      stage.simulationRun.fault(
           home + " cut off",
           () -> {
             (withTheRecords ? others : watching)
-                .forEach(host -> stage.world.cut(host, RecordsServer.HOST, true));
+                .forEach(host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
             for (String node : inside) {
-              stage.world.isolate(node, others);
+              stage.simulationRun.isolate(node, others);
             }
             for (ClusterSpec cluster : clusters) {
               for (String node : cluster.names()) {
                 if (!inside.contains(node)) {
-                  stage.world.isolate(node, watching);
-                  stage.world.isolate(
+                  stage.simulationRun.isolate(node, watching);
+                  stage.simulationRun.isolate(
                       node, cluster.names().stream().filter(inside::contains).toList());
                 }
               }
@@ -253,20 +253,20 @@ final class LostRegionTest {
     }
 
     void mend() {
-      stage.world.network().healAll();
+      stage.simulationRun.network().healAll();
       servers(REGIONS.toArray(String[]::new))
           .forEach(server -> server.start(Duration.ofSeconds(1)));
-      stage.world.machines().forEach(Machine::start);
+      stage.simulationRun.machines().forEach(InstanceHost::start);
     }
 
     boolean untouched() {
-      return clusters.stream().allMatch(spec -> stage.world.recorded(spec).term() == 1);
+      return clusters.stream().allMatch(spec -> stage.simulationRun.recorded(spec).term() == 1);
     }
 
     boolean servedElsewhere() {
-      List<Server> lost = servers(home);
+      List<SimulatedServer> lost = servers(home);
       return clusters.stream()
-          .map(stage.world::published)
+          .map(stage.simulationRun::published)
           .allMatch(primary -> primary.takesWrites() && !lost.contains(primary));
     }
 

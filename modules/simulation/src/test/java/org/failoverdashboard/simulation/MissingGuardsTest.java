@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.simulation.observer.Sabotage;
+import org.failoverdashboard.simulation.observer.DisabledSafeguard;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
-import org.failoverdashboard.simulation.world.Machine;
-import org.failoverdashboard.simulation.world.Violation;
+import org.failoverdashboard.simulation.world.InstanceHost;
+import org.failoverdashboard.simulation.world.InvariantViolation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,28 +32,28 @@ final class MissingGuardsTest {
             broken(
                 SYNCHRONOUS,
                 1,
-                Sabotage.WITNESSES_IGNORED,
+                DisabledSafeguard.WITNESSES_IGNORED,
                 stage -> {
                   // Only who has streamed for a while is a witness for certain.
                   stage.run(3);
                   stage.fault(
                       1,
                       "cut from the observers:",
-                      () -> stage.world.isolate("orders-1", stage.observers()));
+                      () -> stage.simulationRun.isolate("orders-1", stage.observers()));
                 }))
         .isEqualTo("evidence");
   }
 
   @Test
   void withoutIntentsStepsAreTakenThatNobodyKnowsOf() {
-    assertThat(broken(SYNCHRONOUS, 1, Sabotage.INTENT_SKIPPED, MissingGuardsTest::killPrimary))
+    assertThat(broken(SYNCHRONOUS, 1, DisabledSafeguard.INTENT_SKIPPED, MissingGuardsTest::killPrimary))
         .isEqualTo("intent-first");
   }
 
   @Test
   void withoutTheLossRuleAcknowledgedRowsMayBeLost() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
-    assertThat(broken(asynchronous, 1, Sabotage.LOSS_IGNORED, MissingGuardsTest::killPrimary))
+    assertThat(broken(asynchronous, 1, DisabledSafeguard.LOSS_IGNORED, MissingGuardsTest::killPrimary))
         .isEqualTo("loss");
   }
 
@@ -63,9 +63,9 @@ final class MissingGuardsTest {
             broken(
                 SYNCHRONOUS,
                 1,
-                Sabotage.POSITIONS_INVENTED,
+                DisabledSafeguard.POSITIONS_INVENTED,
                 stage -> {
-                  stage.fault(2, "cut:", () -> stage.world.cut("orders-1", "orders-2", true));
+                  stage.fault(2, "cut:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
                   stage.run(3);
                   killPrimary(stage);
                 }))
@@ -79,13 +79,13 @@ final class MissingGuardsTest {
             broken(
                 SYNCHRONOUS,
                 1,
-                Sabotage.CUT_SKIPPED,
+                DisabledSafeguard.CUT_SKIPPED,
                 stage -> {
-                  stage.world.stubbornClient("orders-1", "orders-1");
-                  stage.world.onPromotion(server -> stage.server(1).thaw());
-                  stage.world.network().delay("observer-1", "orders-3", Duration.ofMillis(100));
+                  stage.simulationRun.stubbornClient("orders-1", "orders-1");
+                  stage.simulationRun.onPromotion(server -> stage.server(1).thaw());
+                  stage.simulationRun.network().delay("observer-1", "orders-3", Duration.ofMillis(100));
                   stage.fault(1, "hangs:", stage.server(1)::hang);
-                  stage.world.cut("orders-1", "observer-1", true);
+                  stage.simulationRun.cut("orders-1", "observer-1", true);
                 }))
         .isIn("durable", "one-primary");
   }
@@ -99,10 +99,10 @@ final class MissingGuardsTest {
             broken(
                 spec,
                 1,
-                Sabotage.SUSPICION_IS_PROOF,
+                DisabledSafeguard.SUSPICION_IS_PROOF,
                 stage -> {
-                  stage.world.onPromotion(
-                      server -> stage.world.cut(server.name(), "observer-1", true));
+                  stage.simulationRun.onPromotion(
+                      server -> stage.simulationRun.cut(server.name(), "observer-1", true));
                   killPrimary(stage);
                 }))
         .isEqualTo("one-promotion");
@@ -111,10 +111,10 @@ final class MissingGuardsTest {
   @Test
   void withoutRespectForTheOwnersWillItIsNoticed() {
     ClusterSpec never = SYNCHRONOUS.with("orders-2", false, Promotion.NEVER);
-    assertThat(broken(never, 1, Sabotage.NEVER_PROMOTE_IGNORED, MissingGuardsTest::killPrimary))
+    assertThat(broken(never, 1, DisabledSafeguard.NEVER_PROMOTE_IGNORED, MissingGuardsTest::killPrimary))
         .isEqualTo("never-promote");
     ClusterSpec maintained = SYNCHRONOUS.with("orders-2", true, Promotion.ALLOWED);
-    assertThat(broken(maintained, 1, Sabotage.MAINTENANCE_IGNORED, MissingGuardsTest::killPrimary))
+    assertThat(broken(maintained, 1, DisabledSafeguard.MAINTENANCE_IGNORED, MissingGuardsTest::killPrimary))
         .isEqualTo("maintenance");
   }
 
@@ -124,9 +124,9 @@ final class MissingGuardsTest {
             broken(
                 SYNCHRONOUS,
                 1,
-                Sabotage.FENCE_SKIPPED,
+                DisabledSafeguard.FENCE_SKIPPED,
                 stage -> {
-                  stage.world.withoutRejoin();
+                  stage.simulationRun.withoutRejoin();
                   killPrimary(stage);
                   stage.run(3);
                   stage.server(1).start(Duration.ofSeconds(1));
@@ -140,14 +140,14 @@ final class MissingGuardsTest {
     ClusterSpec lossy = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, Long.MAX_VALUE));
     Consumer<Stage> returns =
         stage -> {
-          stage.world.withoutRejoin();
-          stage.world.stubbornClient("orders-1", "orders-1");
+          stage.simulationRun.withoutRejoin();
+          stage.simulationRun.stubbornClient("orders-1", "orders-1");
           killPrimary(stage);
           stage.run(3);
           stage.server(1).start(Duration.ofSeconds(1));
         };
-    assertThat(broken(lossy, 1, Sabotage.NONE, returns)).isEmpty();
-    assertThat(broken(lossy, 1, Sabotage.FENCE_FOR_THE_OBEDIENT, returns)).isEqualTo("fenced");
+    assertThat(broken(lossy, 1, DisabledSafeguard.NONE, returns)).isEmpty();
+    assertThat(broken(lossy, 1, DisabledSafeguard.FENCE_FOR_THE_OBEDIENT, returns)).isEqualTo("fenced");
   }
 
   /** The primary is gone, nothing may be lost, and somebody restores a standby from a backup. */
@@ -158,10 +158,10 @@ final class MissingGuardsTest {
         stage -> {
           killPrimary(stage);
           stage.run(3);
-          stage.world.restore("orders-3", 20);
+          stage.simulationRun.restore("orders-3", 20);
         };
-    assertThat(broken(asynchronous, 1, Sabotage.NONE, restored)).isEmpty();
-    assertThat(broken(asynchronous, 1, Sabotage.HISTORIES_INVENTED, restored))
+    assertThat(broken(asynchronous, 1, DisabledSafeguard.NONE, restored)).isEmpty();
+    assertThat(broken(asynchronous, 1, DisabledSafeguard.HISTORIES_INVENTED, restored))
         .isEqualTo("followed");
   }
 
@@ -175,9 +175,9 @@ final class MissingGuardsTest {
                     broken(
                         SYNCHRONOUS,
                         2,
-                        Sabotage.TERM_NOT_COMPARED,
+                        DisabledSafeguard.TERM_NOT_COMPARED,
                         stage -> {
-                          Machine leader = stage.leader();
+                          InstanceHost leader = stage.leader();
                           killPrimary(stage);
                           Stage.atCall(leader, calls, leader::crash);
                         })))
@@ -192,12 +192,12 @@ final class MissingGuardsTest {
             broken(
                 asynchronous,
                 1,
-                Sabotage.QUIESCE_SKIPPED,
+                DisabledSafeguard.QUIESCE_SKIPPED,
                 stage -> {
                   IntStream.range(0, 40)
                       .forEach(
-                          client -> stage.world.stubbornClient("client-" + client, "orders-1"));
-                  stage.world.switchOver(stage.spec, "orders-2");
+                          client -> stage.simulationRun.stubbornClient("client-" + client, "orders-1"));
+                  stage.simulationRun.switchOver(stage.spec, "orders-2");
                 }))
         .isIn("durable", "one-primary");
   }
@@ -209,7 +209,7 @@ final class MissingGuardsTest {
   @ParameterizedTest
   @EnumSource(names = {"TOKEN_IGNORED", "NONE"})
   @Tag("slow")
-  void withoutTheLeasesTokenAStaleLeaderPromotesASecond(Sabotage sabotage) {
+  void withoutTheLeasesTokenAStaleLeaderPromotesASecond(DisabledSafeguard disabledSafeguard) {
     List<String> five = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
     ClusterSpec spec = ClusterSpec.of("orders", 5, SynchronousNames.any(2, five), policy(1, 0));
     List<String> broken =
@@ -218,22 +218,22 @@ final class MissingGuardsTest {
                 broken(
                     spec,
                     2,
-                    sabotage,
+                    disabledSafeguard,
                     stage -> {
-                      Machine leader = stage.leader();
+                      InstanceHost leader = stage.leader();
                       killPrimary(stage);
                       Stage.atCall(leader, calls, () -> sleepUntilAnotherPromotes(stage, leader));
                     }))
             .toList();
     assertThat(broken)
-        .containsAll(sabotage == Sabotage.NONE ? List.of("") : List.of("", "one-promotion"))
-        .allMatch(it -> it.isEmpty() || sabotage != Sabotage.NONE);
+        .containsAll(disabledSafeguard == DisabledSafeguard.NONE ? List.of("") : List.of("", "one-promotion"))
+        .allMatch(it -> it.isEmpty() || disabledSafeguard != DisabledSafeguard.NONE);
   }
 
-  private static void sleepUntilAnotherPromotes(Stage stage, Machine leader) {
+  private static void sleepUntilAnotherPromotes(Stage stage, InstanceHost leader) {
     boolean[] awake = {false};
     stage
-        .world
+        .simulationRun
         .scheduler()
         .every(
             Duration.ofMillis(10),
@@ -243,29 +243,29 @@ final class MissingGuardsTest {
               }
             });
     leader.process().pause(Duration.ofMillis(25));
-    stage.world.onPromotion(server -> awake[0] = true);
-    stage.world.machines().stream()
-        .filter(machine -> machine != leader)
-        .forEach(heir -> stage.world.cut(heir.host(), "orders-2", true));
+    stage.simulationRun.onPromotion(server -> awake[0] = true);
+    stage.simulationRun.machines().stream()
+        .filter(instanceHost -> instanceHost != leader)
+        .forEach(heir -> stage.simulationRun.cut(heir.host(), "orders-2", true));
   }
 
   /** Row 6: whoever is promoted reaches no standby either, or has to be one that was cut off. */
   @Test
   void withoutTellingStalledCommitsFromDeathALivingPrimaryIsReplaced() {
     assertNoticed(
-        Sabotage.STALLED_COMMITS_ARE_DEATH,
+        DisabledSafeguard.STALLED_COMMITS_ARE_DEATH,
         stage ->
             stage.fault(
                 1,
                 "cut from standbys:",
-                () -> stage.world.isolate("orders-1", List.of("orders-2", "orders-3"))));
+                () -> stage.simulationRun.isolate("orders-1", List.of("orders-2", "orders-3"))));
   }
 
   /** Row 14. */
   @Test
   void withoutTellingRejectionFromDeathALivingPrimaryIsReplaced() {
     assertNoticed(
-        Sabotage.REJECTION_IS_DEATH,
+        DisabledSafeguard.REJECTION_IS_DEATH,
         stage ->
             stage.fault(
                 1, "rejects:", () -> stage.server(1).rejectAll(FailureKind.TOO_MANY_CONNECTIONS)));
@@ -275,14 +275,14 @@ final class MissingGuardsTest {
   @Test
   void withoutTellingAStuckDiskFromDeathALivingPrimaryIsReplaced() {
     assertNoticed(
-        Sabotage.STALLED_WRITES_ARE_DEATH,
+        DisabledSafeguard.STALLED_WRITES_ARE_DEATH,
         stage -> stage.fault(1, "disk wedged:", () -> stage.server(1).wedge(true)));
   }
 
   /** Row 16. */
   @Test
   void withoutTheStormBrakeAFleetGoneDarkIsFailedOver() {
-    assertNoticed(Sabotage.STORM_IGNORED, stage -> stage.darkness(3));
+    assertNoticed(DisabledSafeguard.STORM_IGNORED, stage -> stage.darkness(3));
   }
 
   /** Row 17. */
@@ -293,24 +293,24 @@ final class MissingGuardsTest {
           killPrimary(stage);
           stage.run(10);
           String second = stage.primary();
-          stage.fault(1, "killed:", stage.world.server(second)::kill);
+          stage.fault(1, "killed:", stage.simulationRun.server(second)::kill);
         };
-    assertThat(termAfter(Sabotage.NONE, flaps)).isEqualTo(2);
-    assertThat(termAfter(Sabotage.COOL_DOWN_IGNORED, flaps)).isEqualTo(3);
+    assertThat(termAfter(DisabledSafeguard.NONE, flaps)).isEqualTo(2);
+    assertThat(termAfter(DisabledSafeguard.COOL_DOWN_IGNORED, flaps)).isEqualTo(3);
   }
 
-  private static void assertNoticed(Sabotage sabotage, Consumer<Stage> happens) {
-    assertThat(termAfter(Sabotage.NONE, happens)).as("with the guard").isEqualTo(1);
-    assertThat(termAfter(sabotage, happens)).as("without it").isNotEqualTo(1);
+  private static void assertNoticed(DisabledSafeguard disabledSafeguard, Consumer<Stage> happens) {
+    assertThat(termAfter(DisabledSafeguard.NONE, happens)).as("with the guard").isEqualTo(1);
+    assertThat(termAfter(disabledSafeguard, happens)).as("without it").isNotEqualTo(1);
   }
 
   /** The term of the first of six clusters; 0 when an invariant was broken. */
-  private static long termAfter(Sabotage sabotage, Consumer<Stage> happens) {
-    try (Stage stage = Stage.with(Stage.fleet(6), 1, sabotage)) {
+  private static long termAfter(DisabledSafeguard disabledSafeguard, Consumer<Stage> happens) {
+    try (Stage stage = Stage.with(Stage.fleet(6), 1, disabledSafeguard)) {
       happens.accept(stage);
       stage.run(30);
       return stage.term();
-    } catch (Violation noticed) {
+    } catch (InvariantViolation noticed) {
       return 0;
     }
   }
@@ -318,7 +318,7 @@ final class MissingGuardsTest {
   /** Nothing is said to have happened, and something is done. */
   @Test
   void aClusterThatIsTouchedWithoutAFaultIsNoticed() {
-    assertThat(broken(SYNCHRONOUS, 1, Sabotage.NONE, stage -> stage.server(1).kill()))
+    assertThat(broken(SYNCHRONOUS, 1, DisabledSafeguard.NONE, stage -> stage.server(1).kill()))
         .isEqualTo("untouched");
   }
 
@@ -328,14 +328,14 @@ final class MissingGuardsTest {
 
   /** The name of the invariant that is broken; empty when none is. */
   private static String broken(
-      ClusterSpec spec, int observers, Sabotage sabotage, Consumer<Stage> happens) {
+      ClusterSpec spec, int observers, DisabledSafeguard disabledSafeguard, Consumer<Stage> happens) {
     Throwable thrown =
         catchThrowable(() -> {
-          try (Stage stage = Stage.with(spec, observers, sabotage)) {
+          try (Stage stage = Stage.with(spec, observers, disabledSafeguard)) {
             happens.accept(stage);
             stage.run(40);
           }
         });
-    return thrown instanceof Violation violation ? violation.invariant() : "";
+    return thrown instanceof InvariantViolation violation ? violation.invariant() : "";
   }
 }

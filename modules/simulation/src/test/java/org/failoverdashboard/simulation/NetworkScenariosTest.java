@@ -17,7 +17,7 @@ final class NetworkScenariosTest {
   void row3APrimaryThatOnlyTheObserversLoseIsUnreachableAndKept() {
     try (Stage stage = Stage.with(ANY_1, 3, policy(2, 0))) {
       stage.fault(
-          1, "cut from the observers:", () -> stage.world.isolate("orders-1", stage.observers()));
+          1, "cut from the observers:", () -> stage.simulationRun.isolate("orders-1", stage.observers()));
       stage.run(20);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_UNREACHABLE");
       assertThat(stage.primary()).isEqualTo("orders-1");
@@ -29,8 +29,8 @@ final class NetworkScenariosTest {
   void row4APrimaryThatOneOfThreeObserversLosesIsKept() {
     try (Stage stage = Stage.with(ANY_1, 3, policy(2, 0))) {
       String leader = stage.leader().host();
-      stage.fault(1, "cut from " + leader + ":", () -> stage.world.cut("orders-1", leader, true));
-      STANDBYS.forEach(standby -> stage.world.cut(standby, leader, true));
+      stage.fault(1, "cut from " + leader + ":", () -> stage.simulationRun.cut("orders-1", leader, true));
+      STANDBYS.forEach(standby -> stage.simulationRun.cut(standby, leader, true));
       stage.run(20);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -41,7 +41,7 @@ final class NetworkScenariosTest {
   @Test
   void row6APrimaryThatAllSeeButNoStandbyHearsIsKept() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "cut from standbys:", () -> stage.world.isolate("orders-1", STANDBYS));
+      stage.fault(1, "cut from standbys:", () -> stage.simulationRun.isolate("orders-1", STANDBYS));
       stage.run(90);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -53,19 +53,19 @@ final class NetworkScenariosTest {
   @ValueSource(booleans = {true, false})
   void row7APrimaryThatOnlySpeaksOrOnlyHearsIsOneOfTheOthers(boolean speaks) {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      List<String> others = stage.world.othersThan("orders-1");
-      stage.world.stubbornClient("orders-1", "orders-1");
+      List<String> others = stage.simulationRun.othersThan("orders-1");
+      stage.simulationRun.stubbornClient("orders-1", "orders-1");
       stage.fault(
           1,
           speaks ? "only speaks:" : "only hears:",
           () ->
               others.forEach(other -> {
                 String from = speaks ? other : "orders-1";
-                stage.world.cut(from, speaks ? "orders-1" : other, false);
+                stage.simulationRun.cut(from, speaks ? "orders-1" : other, false);
               }));
       stage.run(10);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
-      others.forEach(other -> stage.world.heal(other, "orders-1"));
+      others.forEach(other -> stage.simulationRun.heal(other, "orders-1"));
       stage.run(30);
       assertThat(stage.server(1).takesWrites()).isFalse();
     }

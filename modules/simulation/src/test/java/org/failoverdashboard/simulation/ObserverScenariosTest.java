@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import org.failoverdashboard.simulation.records.RecordsServer;
-import org.failoverdashboard.simulation.records.RecordsServer.Phase;
-import org.failoverdashboard.simulation.world.Machine;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase.Phase;
+import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,11 +33,11 @@ final class ObserverScenariosTest {
     assertOnePromotion(
         1,
         (stage, _) -> {
-          stage.world.control().phase(Phase.DOWN);
+          stage.simulationRun.control().phase(Phase.DOWN);
           stage
-              .world
+              .simulationRun
               .scheduler()
-              .afterNanos(downNanos, () -> stage.world.control().phase(Phase.UP));
+              .afterNanos(downNanos, () -> stage.simulationRun.control().phase(Phase.UP));
         });
   }
 
@@ -46,16 +46,16 @@ final class ObserverScenariosTest {
    *
    * @param fault happens right before it
    */
-  private static void assertOnePromotion(int observers, BiConsumer<Stage, Machine> fault) {
+  private static void assertOnePromotion(int observers, BiConsumer<Stage, InstanceHost> fault) {
     Set<String> primaries = new TreeSet<>();
     for (int calls = 1; calls <= CALLS_OF_A_FAILOVER; calls++) {
       try (Stage stage = Stage.with(ANY_1, observers)) {
-        Machine leader = stage.leader();
+        InstanceHost leader = stage.leader();
         stage.fault(1, "killed:", stage.server(1)::kill);
         Stage.atCall(leader, calls, () -> fault.accept(stage, leader));
         stage.run(40);
         assertThat(stage.term()).as("after %d calls", calls).isEqualTo(2);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
         primaries.add(stage.primary());
       }
     }
@@ -65,10 +65,10 @@ final class ObserverScenariosTest {
   @Test
   void row11OfTwoThatBelieveToLeadOneClaimsTheTerm() {
     try (Stage stage = Stage.with(ANY_1, 2)) {
-      Machine first = stage.leader();
-      stage.world.controlClock(Duration.ofHours(1));
+      InstanceHost first = stage.leader();
+      stage.simulationRun.controlClock(Duration.ofHours(1));
       stage.runMillis(1_600);
-      assertThat(stage.world.machines()).filteredOn(Machine::leading).isNotEmpty();
+      assertThat(stage.simulationRun.machines()).filteredOn(InstanceHost::leading).isNotEmpty();
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.term()).isEqualTo(2);
@@ -81,22 +81,22 @@ final class ObserverScenariosTest {
   @Tag("slow")
   void row18ALeaderThatSleepsInTheMiddleOfItsPlanActsOnNothingStale(int calls) {
     try (Stage stage = Stage.with(ANY_1, 2)) {
-      Machine leader = stage.leader();
+      InstanceHost leader = stage.leader();
       stage.fault(1, "killed:", stage.server(1)::kill);
       Stage.atCall(leader, calls, () -> leader.process().pause(Duration.ofSeconds(30)));
       stage.run(90);
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.world.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
   }
 
   @Test
   void row19NoDecisionDependsOnAWallClock() {
     try (Stage stage = Stage.with(ANY_1, 2, policy(2, 0))) {
-      stage.world.machines().forEach(machine -> machine.process().time().jump(Duration.ofHours(1)));
+      stage.simulationRun.machines().forEach(instanceHost -> instanceHost.process().time().jump(Duration.ofHours(1)));
       stage.run(5);
       assertThat(stage.term()).isEqualTo(1);
-      stage.world.machine(1).process().time().jump(Duration.ofHours(-2));
+      stage.simulationRun.machine(1).process().time().jump(Duration.ofHours(-2));
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(5);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
@@ -109,7 +109,7 @@ final class ObserverScenariosTest {
     try (Stage stage = Stage.with(ANY_1, 2)) {
       String leader = stage.leader().host();
       stage.fault(1, "killed:", stage.server(1)::kill);
-      stage.world.cut(leader, RecordsServer.HOST, true);
+      stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true);
       stage.run(30);
       assertThat(stage.leader().host()).isNotEqualTo(leader);
       assertThat(stage.primary()).isNotEqualTo("orders-1");

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
-import org.failoverdashboard.simulation.records.RecordsServer;
-import org.failoverdashboard.simulation.records.RecordsServer.Phase;
-import org.failoverdashboard.simulation.world.Machine;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase.Phase;
+import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,15 +28,15 @@ final class OrderScenariosTest {
   void aSwitchoverLosesNothingAndTheOldPrimaryFollows(boolean synchronous, String target) {
     SynchronousNames names = synchronous ? ANY_1 : ASYNCHRONOUS;
     try (Stage stage = Stage.with(names, 2)) {
-      stage.world.switchOver(stage.spec, target);
+      stage.simulationRun.switchOver(stage.spec, target);
       stage.run(20);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
       if (target != null) {
         assertThat(stage.primary()).isEqualTo(target);
       }
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.world.tally().switchovers()).isEqualTo(1);
-      assertThat(stage.server(1).receiver().streamsFrom(stage.world.published(stage.spec)))
+      assertThat(stage.simulationRun.tally().switchovers()).isEqualTo(1);
+      assertThat(stage.server(1).receiver().streamsFrom(stage.simulationRun.published(stage.spec)))
           .isTrue();
       assertThat(stage.told("incident.rejoined")).isEqualTo(1);
     }
@@ -45,13 +45,13 @@ final class OrderScenariosTest {
   @Test
   void thereAndBack() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.switchOver(stage.spec, "orders-2");
+      stage.simulationRun.switchOver(stage.spec, "orders-2");
       stage.run(20);
-      stage.world.switchOver(stage.spec, "orders-1");
+      stage.simulationRun.switchOver(stage.spec, "orders-1");
       stage.run(20);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.server(1).takesWrites()).isTrue();
-      assertThat(stage.world.tally().switchovers()).isEqualTo(2);
+      assertThat(stage.simulationRun.tally().switchovers()).isEqualTo(2);
     }
   }
 
@@ -61,12 +61,12 @@ final class OrderScenariosTest {
     try (Stage stage = Stage.with(ANY_1, 1)) {
       String target = "orders-2";
       switch (refused) {
-        case 1 -> stage.world.pauseCluster(stage.spec, true);
-        case 2 -> stage.world.maintain(stage.spec, target, true);
+        case 1 -> stage.simulationRun.pauseCluster(stage.spec, true);
+        case 2 -> stage.simulationRun.maintain(stage.spec, target, true);
         default -> stage.fault(2, "killed:", stage.server(2)::kill);
       }
       stage.run(7);
-      stage.world.switchOver(stage.spec, target);
+      stage.simulationRun.switchOver(stage.spec, target);
       stage.run(10);
       assertThat(stage.told("operation.refused")).isEqualTo(1);
       assertThat(stage.term()).isEqualTo(1);
@@ -81,12 +81,12 @@ final class OrderScenariosTest {
     int undone = 0;
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls++) {
       try (Stage stage = Stage.with(ANY_1, 2)) {
-        Machine leader = stage.leader();
-        stage.world.switchOver(stage.spec, "orders-2");
+        InstanceHost leader = stage.leader();
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(leader, calls, leader::crash);
         stage.run(60);
         String when = "died before call " + calls;
-        assertThat(stage.world.published(stage.spec).takesWrites()).as(when).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as(when).isTrue();
         assertThat(stage.primary()).as(when).isIn("orders-1", "orders-2");
         finished += stage.primary().equals("orders-2") ? 1 : 0;
         undone += stage.told("incident.restored") > 0 ? 1 : 0;
@@ -104,15 +104,15 @@ final class OrderScenariosTest {
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 3) {
       try (Stage stage = Stage.with(ANY_1, 1)) {
         String leader = stage.leader().host();
-        stage.world.switchOver(stage.spec, "orders-2");
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(
-            stage.leader(), calls, () -> stage.world.cut(leader, RecordsServer.HOST, true));
+            stage.leader(), calls, () -> stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true));
         stage.run(8);
         String when = "silent from call " + calls;
-        assertThat(Stage.NODES).as(when).anyMatch(node -> stage.world.server(node).takesWrites());
-        stage.world.heal(leader, RecordsServer.HOST);
+        assertThat(Stage.NODES).as(when).anyMatch(node -> stage.simulationRun.server(node).takesWrites());
+        stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
         stage.run(60);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as(when).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as(when).isTrue();
         undone += stage.told("incident.restored") > 0 ? 1 : 0;
       }
     }
@@ -126,22 +126,22 @@ final class OrderScenariosTest {
     List<Integer> closed = new ArrayList<>();
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 3) {
       try (Stage stage = Stage.with(ANY_1, 2)) {
-        Machine leader = stage.leader();
-        stage.world.switchOver(stage.spec, "orders-2");
+        InstanceHost leader = stage.leader();
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(
             leader,
             calls,
             () -> {
               leader.crash();
-              stage.world.control().phase(Phase.DOWN);
+              stage.simulationRun.control().phase(Phase.DOWN);
             });
         stage.run(90);
-        if (Stage.NODES.stream().noneMatch(node -> stage.world.server(node).takesWrites())) {
+        if (Stage.NODES.stream().noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
           closed.add(calls);
         }
-        stage.world.control().phase(Phase.UP);
+        stage.simulationRun.control().phase(Phase.UP);
         stage.run(60);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
       }
     }
     assertThat(closed).isEmpty();
@@ -153,22 +153,22 @@ final class OrderScenariosTest {
   void row12WhoeverIsCutOffFromALivingLeaderUndoesNothingOfHis() {
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 8) {
       try (Stage stage = Stage.with(ANY_1, 2)) {
-        Machine leader = stage.leader();
-        stage.world.switchOver(stage.spec, "orders-2");
+        InstanceHost leader = stage.leader();
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(
             leader,
             calls,
             () -> {
               stage.observers().stream()
                   .filter(host -> !host.equals(leader.host()))
-                  .forEach(host -> stage.world.cut(host, RecordsServer.HOST, true));
-              stage.world.cut(leader.host(), "orders-2", true);
+                  .forEach(host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
+              stage.simulationRun.cut(leader.host(), "orders-2", true);
             });
         stage.run(100);
-        stage.world.heal(leader.host(), "orders-2");
-        stage.observers().forEach(host -> stage.world.heal(host, RecordsServer.HOST));
+        stage.simulationRun.heal(leader.host(), "orders-2");
+        stage.observers().forEach(host -> stage.simulationRun.heal(host, SimulatedControlDatabase.HOST));
         stage.run(60);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
       }
     }
   }
@@ -181,22 +181,22 @@ final class OrderScenariosTest {
     for (int calls = 1; calls <= 40; calls++) {
       try (Stage stage = Stage.with(ANY_1, 1)) {
         String leader = stage.leader().host();
-        stage.world.switchOver(stage.spec, "orders-2");
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(
             stage.leader(),
             calls,
             () -> {
-              stage.world.cut(leader, RecordsServer.HOST, true);
-              stage.world.cut(leader, "orders-2", true);
-              stage.world.cut("orders-1", "orders-2", true);
+              stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true);
+              stage.simulationRun.cut(leader, "orders-2", true);
+              stage.simulationRun.cut("orders-1", "orders-2", true);
             });
         stage.run(8);
-        if (Stage.NODES.stream().noneMatch(node -> stage.world.server(node).takesWrites())) {
+        if (Stage.NODES.stream().noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
           closed.add(calls);
         }
-        stage.world.heal(leader, RecordsServer.HOST);
-        stage.world.heal(leader, "orders-2");
-        stage.world.heal("orders-1", "orders-2");
+        stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
+        stage.simulationRun.heal(leader, "orders-2");
+        stage.simulationRun.heal("orders-1", "orders-2");
         stage.run(60);
       }
     }
@@ -208,11 +208,11 @@ final class OrderScenariosTest {
   @Tag("slow")
   void row18ALeaderThatSleepsInTheMiddleOfASwitchoverActsOnNothingStale(int calls) {
     try (Stage stage = Stage.with(ANY_1, 2)) {
-      Machine leader = stage.leader();
-      stage.world.switchOver(stage.spec, "orders-2");
+      InstanceHost leader = stage.leader();
+      stage.simulationRun.switchOver(stage.spec, "orders-2");
       Stage.atCall(leader, calls, () -> leader.process().pause(Duration.ofSeconds(30)));
       stage.run(90);
-      assertThat(stage.world.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
   }
 
@@ -222,10 +222,10 @@ final class OrderScenariosTest {
   void aPrimaryThatDiesInTheMiddleIsReleasedWhenItIsBack() {
     for (int calls = 1; calls <= 40; calls += 3) {
       try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
-        stage.world.switchOver(stage.spec, "orders-2");
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(stage.leader(), calls, () -> stage.killed(1, 5));
         stage.run(60);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
       }
     }
   }
@@ -236,10 +236,10 @@ final class OrderScenariosTest {
   void aPrimaryThatDiesForGoodInTheMiddleIsReplacedWhereALittleMayBeLost() {
     for (int calls = 1; calls <= 40; calls += 3) {
       try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 1 << 20))) {
-        stage.world.switchOver(stage.spec, "orders-2");
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(stage.leader(), calls, () -> stage.server(1).kill());
         stage.run(90);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
       }
     }
   }
@@ -251,7 +251,7 @@ final class OrderScenariosTest {
     List<String> reasons = new ArrayList<>();
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls++) {
       try (Stage stage = Stage.with(ANY_1, 1)) {
-        stage.world.switchOver(stage.spec, "orders-2");
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(stage.leader(), calls, () -> stage.killed(2, 10));
         stage.run(60);
         stage.events.stream()
@@ -266,14 +266,14 @@ final class OrderScenariosTest {
   void row8AnOperatorMayTakeTheLossOfAStaleStandby() {
     try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 256))) {
       stage.fault(3, "killed:", stage.server(3)::kill);
-      stage.fault(2, "cut from the primary:", () -> stage.world.cut("orders-1", "orders-2", true));
+      stage.fault(2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
       stage.run(70);
       stage.fault(1, "killed:", stage.server(1)::kill);
-      stage.world.failOver(stage.spec, "orders-2", Set.of());
+      stage.simulationRun.failOver(stage.spec, "orders-2", Set.of());
       stage.run(25);
       assertThat(stage.term()).as("no witness is left, and nothing was lifted").isEqualTo(1);
 
-      stage.world.failOver(
+      stage.simulationRun.failOver(
           stage.spec,
           "orders-2",
           Set.of("loss-not-allowed", "not-proved", "silent-without-quorum"));
@@ -288,23 +288,23 @@ final class OrderScenariosTest {
   @ValueSource(strings = {"orders-2", "orders-3"})
   void row9AnOperatorChoosesAmongCompetingHistories(String chosen) {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.pauseCluster(stage.spec, true);
+      stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
-      stage.world.forkByHand("orders-2");
+      stage.simulationRun.forkByHand("orders-2");
       stage.run(5);
-      stage.world.pauseCluster(stage.spec, false);
+      stage.simulationRun.pauseCluster(stage.spec, false);
       stage.run(6);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
-      stage.world.failOver(stage.spec, null, Set.of("competing-histories", "loss-not-allowed"));
+      stage.simulationRun.failOver(stage.spec, null, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(5);
       assertThat(stage.term()).as("nobody was named").isEqualTo(1);
 
-      stage.world.failOver(stage.spec, chosen, Set.of("competing-histories", "loss-not-allowed"));
+      stage.simulationRun.failOver(stage.spec, chosen, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(50);
       assertThat(stage.primary()).isEqualTo(chosen);
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.world.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
   }
 
@@ -315,11 +315,11 @@ final class OrderScenariosTest {
       stage.run(20);
       String second = stage.primary();
       assertThat(second).isNotEqualTo("orders-1");
-      stage.world.fault(second, "killed:", stage.world.server(second)::kill);
+      stage.simulationRun.fault(second, "killed:", stage.simulationRun.server(second)::kill);
       stage.run(5);
       assertThat(stage.primary()).as("it cools down").isEqualTo(second);
 
-      stage.world.failOver(stage.spec, null, Set.of("cool-down"));
+      stage.simulationRun.failOver(stage.spec, null, Set.of("cool-down"));
       stage.run(10);
       assertThat(stage.primary()).isNotEqualTo(second);
       assertThat(stage.term()).isEqualTo(3);

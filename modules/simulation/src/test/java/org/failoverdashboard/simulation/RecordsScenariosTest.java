@@ -3,8 +3,8 @@ package org.failoverdashboard.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.simulation.Stage.ANY_1;
 
-import org.failoverdashboard.simulation.records.RecordsServer.Phase;
-import org.failoverdashboard.simulation.world.Machine;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase.Phase;
+import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,14 +21,14 @@ final class RecordsScenariosTest {
       names = {"DOWN", "READ_ONLY"})
   void row12NoFailoverBeginsWithoutTheControlDatabaseAndItResumesByItself(Phase phase) {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.control().phase(phase);
+      stage.simulationRun.control().phase(phase);
       stage.run(10);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_DEAD");
-      stage.world.control().phase(Phase.UP);
+      stage.simulationRun.control().phase(Phase.UP);
       stage.run(10);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(2);
@@ -38,10 +38,10 @@ final class RecordsScenariosTest {
   @Test
   void row12ASlowControlDatabaseMakesAFailoverSlowAndNeverDouble() {
     try (Stage stage = Stage.with(ANY_1, 2)) {
-      stage.world.control().phase(Phase.SLOW);
+      stage.simulationRun.control().phase(Phase.SLOW);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(60);
-      stage.world.control().phase(Phase.UP);
+      stage.simulationRun.control().phase(Phase.UP);
       stage.run(30);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(2);
@@ -57,7 +57,7 @@ final class RecordsScenariosTest {
   void row12WhereAFailoverIsForgottenWithItsLeaderTheStandbysBearWitnessAgain() {
     for (int calls = 1; calls < BEFORE_THE_PROMOTION; calls++) {
       try (Stage stage = Stage.with(ANY_1, 2)) {
-        Machine leader = stage.leader();
+        InstanceHost leader = stage.leader();
         stage.fault(1, "killed:", stage.server(1)::kill);
         Stage.atCall(
             leader,
@@ -65,10 +65,10 @@ final class RecordsScenariosTest {
             () -> {
               leader.crash();
               // What it had under way is recorded as long as it arrives.
-              stage.world.scheduler().afterNanos(50_000_000, stage.world::controlDatabaseForgets);
+              stage.simulationRun.scheduler().afterNanos(50_000_000, stage.simulationRun::controlDatabaseForgets);
             });
         stage.run(60);
-        assertThat(stage.world.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
       }
     }
   }

@@ -10,7 +10,7 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ final class RefusalScenariosTest {
   void row8AStaleStandbyIsNotPromoted() {
     try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 256))) {
       stage.fault(3, "killed:", stage.server(3)::kill);
-      stage.fault(2, "cut from the primary:", () -> stage.world.cut("orders-1", "orders-2", true));
+      stage.fault(2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
       stage.run(70);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
@@ -34,7 +34,7 @@ final class RefusalScenariosTest {
   @Test
   void row9CompetingHistoriesAreLeftToAnOperator() {
     try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
-      stage.world.promoteByHand("orders-2");
+      stage.simulationRun.promoteByHand("orders-2");
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -47,11 +47,11 @@ final class RefusalScenariosTest {
   @Test
   void row9AStandbyOfAnotherHistoryStopsTheFailover() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.pauseCluster(stage.spec, true);
+      stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
-      stage.world.forkByHand("orders-2");
+      stage.simulationRun.forkByHand("orders-2");
       stage.run(5);
-      stage.world.pauseCluster(stage.spec, false);
+      stage.simulationRun.pauseCluster(stage.spec, false);
       stage.run(6);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
@@ -103,7 +103,7 @@ final class RefusalScenariosTest {
   /** Its standbys hold the same tables, on disks that may be as full. */
   @Test
   void row15APrimaryWithoutRoomIsKeptWhateverThePolicySays() {
-    Policy lenient = policy(1, 0).with(PolicyField.ON_WRITES_STALLED, Response.FAIL_OVER);
+    Policy lenient = policy(1, 0).with(PolicyField.ON_WRITES_STALLED, FailureResponse.FAIL_OVER);
     try (Stage stage = Stage.with(ANY_1, 1, lenient)) {
       stage.fault(1, "disk full:", stage.server(1)::fill);
       stage.run(90);
@@ -129,7 +129,7 @@ final class RefusalScenariosTest {
   @Test
   void row22APausedClusterIsLeftAlone() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.world.pauseCluster(stage.spec, true);
+      stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);

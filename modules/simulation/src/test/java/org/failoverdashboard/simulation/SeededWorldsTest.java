@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.failoverdashboard.simulation.chance.ManyWorlds;
-import org.failoverdashboard.simulation.chance.RandomWorld;
+import org.failoverdashboard.simulation.chance.SimulationBatch;
+import org.failoverdashboard.simulation.chance.RandomSimulationRun;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,7 +34,7 @@ final class SeededWorldsTest {
   }
 
   private static void check(int worlds, String report) throws IOException, InterruptedException {
-    ManyWorlds ran = ManyWorlds.run(Long.getLong("simulation.from", 1), worlds);
+    SimulationBatch ran = SimulationBatch.run(Long.getLong("simulation.from", 1), worlds);
     String json = ran.tally().json();
     Files.createDirectories(REPORTS);
     Files.writeString(REPORTS.resolve(report), json);
@@ -48,13 +48,13 @@ final class SeededWorldsTest {
   @EnabledIfSystemProperty(named = "simulation.seed", matches = "\\d+")
   void oneWorldIsShown() {
     long seed = Long.getLong("simulation.seed", 1);
-    System.out.println(RandomWorld.trace(seed));
-    RandomWorld.run(seed);
+    System.out.println(RandomSimulationRun.trace(seed));
+    RandomSimulationRun.run(seed);
   }
 
   @Test
   void aSeedGivesTheSameWorldAgain() {
-    assertThat(RandomWorld.trace(4)).contains("FAULT").isEqualTo(RandomWorld.trace(4));
+    assertThat(RandomSimulationRun.trace(4)).contains("FAULT").isEqualTo(RandomSimulationRun.trace(4));
   }
 
   /**
@@ -74,6 +74,6 @@ final class SeededWorldsTest {
   @ParameterizedTest
   @ValueSource(longs = {2, 16, 35, 48, 416, 858, 1558, 1646, 2916, 5875, 6616, 8652, 20241})
   void worldsThatFailedBeforeDoNotFailAgain(long seed) {
-    assertThatCode(() -> RandomWorld.run(seed)).doesNotThrowAnyException();
+    assertThatCode(() -> RandomSimulationRun.run(seed)).doesNotThrowAnyException();
   }
 }

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.simulation.kernel.Process;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.observer.Policies;
-import org.failoverdashboard.simulation.observer.Sabotage;
-import org.failoverdashboard.simulation.postgres.Server;
+import org.failoverdashboard.simulation.observer.DisabledSafeguard;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
-import org.failoverdashboard.simulation.world.Machine;
-import org.failoverdashboard.simulation.world.World;
-import org.failoverdashboard.simulation.world.WorldSpec;
+import org.failoverdashboard.simulation.world.InstanceHost;
+import org.failoverdashboard.simulation.world.SimulationRun;
+import org.failoverdashboard.simulation.world.SimulationRunSpec;
 
 /**
  * A world for one scenario: the cluster {@code orders} of three nodes, of which {@code orders-1} is
@@ -27,15 +27,15 @@ final class Stage implements AutoCloseable {
 
   private static final Duration QUIET = Duration.ofSeconds(8);
 
-  final World world;
+  final SimulationRun simulationRun;
   final ClusterSpec spec;
   final List<DomainEvent> events = new ArrayList<>();
 
-  private Stage(World world, ClusterSpec spec) {
-    this.world = world;
+  private Stage(SimulationRun simulationRun, ClusterSpec spec) {
+    this.simulationRun = simulationRun;
     this.spec = spec;
-    world.listen(events::add);
-    world.run(QUIET);
+    simulationRun.listen(events::add);
+    simulationRun.run(QUIET);
   }
 
   static Stage with(SynchronousNames synchronous, int observers) {
@@ -51,19 +51,19 @@ final class Stage implements AutoCloseable {
   }
 
   /** A stage on which a guard of the program is missing. */
-  static Stage with(ClusterSpec spec, int observers, Sabotage sabotage) {
-    return with(List.of(spec), observers, sabotage);
+  static Stage with(ClusterSpec spec, int observers, DisabledSafeguard disabledSafeguard) {
+    return with(List.of(spec), observers, disabledSafeguard);
   }
 
   /** The first cluster is the one that is looked at. */
   static Stage with(List<ClusterSpec> specs, int observers) {
-    return with(specs, observers, Sabotage.NONE);
+    return with(specs, observers, DisabledSafeguard.NONE);
   }
 
-  static Stage with(List<ClusterSpec> specs, int observers, Sabotage sabotage) {
+  static Stage with(List<ClusterSpec> specs, int observers, DisabledSafeguard disabledSafeguard) {
     Duration delay = Duration.ofMillis(1);
-    WorldSpec spec = new WorldSpec(1, specs, observers, delay, Duration.ZERO);
-    return new Stage(new World(spec, sabotage), specs.getFirst());
+    SimulationRunSpec spec = new SimulationRunSpec(1, specs, observers, delay, Duration.ZERO);
+    return new Stage(new SimulationRun(spec, disabledSafeguard), specs.getFirst());
   }
 
   /** So many clusters of three nodes, the first of which is {@code orders}. */
@@ -84,7 +84,7 @@ final class Stage implements AutoCloseable {
     fleet(clusters)
         .forEach(cluster -> {
           String primary = cluster.cluster().name() + "-1";
-          world.fault(primary, "without power:", world.server(primary)::powerOff);
+          simulationRun.fault(primary, "without power:", simulationRun.server(primary)::powerOff);
         });
   }
 
@@ -92,12 +92,12 @@ final class Stage implements AutoCloseable {
     return Policies.of(observersRequired, maxLossBytes, Duration.ofSeconds(60));
   }
 
-  Server server(int number) {
-    return world.server("orders-" + number);
+  SimulatedServer server(int number) {
+    return simulationRun.server("orders-" + number);
   }
 
   void fault(int node, String what, Runnable fault) {
-    world.fault("orders-" + node, what, fault);
+    simulationRun.fault("orders-" + node, what, fault);
   }
 
   /** It starts again after so many seconds. */
@@ -112,20 +112,20 @@ final class Stage implements AutoCloseable {
   }
 
   void run(int seconds) {
-    world.run(Duration.ofSeconds(seconds));
+    simulationRun.run(Duration.ofSeconds(seconds));
   }
 
   void runMillis(int millis) {
-    world.run(Duration.ofMillis(millis));
+    simulationRun.run(Duration.ofMillis(millis));
   }
 
   /** The name of the node that is published. */
   String primary() {
-    return world.published(spec).name();
+    return simulationRun.published(spec).name();
   }
 
   long term() {
-    return world.recorded(spec).term();
+    return simulationRun.recorded(spec).term();
   }
 
   /** The rules and guards that were told as the reason why nothing is done. */
@@ -143,7 +143,7 @@ final class Stage implements AutoCloseable {
 
   /** What the first observer makes of the cluster. */
   String diagnosis() {
-    return world
+    return simulationRun
         .machine(1)
         .observer()
         .sees(spec.cluster().id())
@@ -152,8 +152,8 @@ final class Stage implements AutoCloseable {
   }
 
   /** Something happens before the n-th call to the outside that it makes from now on. */
-  static void atCall(Machine machine, int calls, Runnable what) {
-    Process process = machine.process();
+  static void atCall(InstanceHost instanceHost, int calls, Runnable what) {
+    SimulatedProcess process = instanceHost.process();
     int then = process.calls() + calls;
     process.beforeCall(() -> {
       if (process.calls() == then) {
@@ -162,21 +162,21 @@ final class Stage implements AutoCloseable {
     });
   }
 
-  Machine leader() {
-    return world.machines().stream().filter(Machine::leading).findFirst().orElseThrow();
+  InstanceHost leader() {
+    return simulationRun.machines().stream().filter(InstanceHost::leading).findFirst().orElseThrow();
   }
 
   List<String> observers() {
-    return world.machines().stream().map(Machine::host).toList();
+    return simulationRun.machines().stream().map(InstanceHost::host).toList();
   }
 
   /** What was acknowledged is there, at the end; shows everything with -Dsimulation.trace=true. */
   @Override
   public void close() {
     if (Boolean.getBoolean("simulation.trace")) {
-      System.out.println(world.trace());
+      System.out.println(simulationRun.trace());
     }
-    try (World ending = world) {
+    try (SimulationRun ending = simulationRun) {
       ending.complete();
     }
   }

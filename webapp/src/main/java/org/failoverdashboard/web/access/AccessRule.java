@@ -13,9 +13,9 @@ import org.failoverdashboard.access.api.Role;
  * @param self whether it concerns only the caller's account, which is allowed even with a temporary
  *     password
  */
-public record AccessRule(Way way, String name, Set<Role> may, Reach reach, boolean self) {
+public record AccessRule(EntryPointType way, String name, Set<Role> may, RoleScope reach, boolean self) {
   /** The type of entry point. */
-  public enum Way {
+  public enum EntryPointType {
     REST,
     PAGE,
     ACTION,
@@ -23,7 +23,7 @@ public record AccessRule(Way way, String name, Set<Role> may, Reach reach, boole
   }
 
   /** How a role that is granted on individual clusters applies. */
-  public enum Reach {
+  public enum RoleScope {
     /** It does not apply: an installation-wide role is required. */
     INSTALLATION,
     /** It applies if the operation targets one of those clusters. */

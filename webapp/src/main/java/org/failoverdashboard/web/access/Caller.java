@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.failoverdashboard.access.api.Grant;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.web.access.Gate.Permission;
+import org.failoverdashboard.web.access.Authorizer.AccessDecision;
 import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +43,8 @@ public class Caller {
    *
    * @throws InvalidInputException if the caller is an API key
    */
-  public String person() {
-    return human().name();
+  public String username() {
+    return requireUser().name();
   }
 
   /**
@@ -52,7 +52,7 @@ public class Caller {
    *
    * @throws InvalidInputException if the caller is an API key
    */
-  public Identity human() {
+  public Identity requireUser() {
     Identity who =
         identity().orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
     if (!who.isPerson()) {
@@ -62,22 +62,22 @@ public class Caller {
   }
 
   /** Returns the clusters that the caller may see. */
-  public Visible visible() {
-    return by(Operations.SEE);
+  public VisibleClusters visible() {
+    return by(PermissionTable.SEE);
   }
 
   /** Returns the clusters on which the caller may run operations. */
-  public Visible commanded() {
-    return by(Operations.ACT);
+  public VisibleClusters operableClusters() {
+    return by(PermissionTable.ACT);
   }
 
   /** Returns the clusters whose audit log the caller may read. */
-  public Visible audited() {
-    return by(Operations.AUDIT);
+  public VisibleClusters auditableClusters() {
+    return by(PermissionTable.AUDIT);
   }
 
-  private Visible by(Set<Role> roles) {
-    return identity().map(who -> who.seesBy(roles)).orElseGet(() -> Visible.only(Set.of()));
+  private VisibleClusters by(Set<Role> roles) {
+    return identity().map(who -> who.clustersWithAnyRole(roles)).orElseGet(() -> VisibleClusters.only(Set.of()));
   }
 
   public String getName() {
@@ -87,25 +87,25 @@ public class Caller {
   /** For scripts: {@code viewer operator:orders}. */
   public String getGrants() {
     return identity().map(Identity::grants).orElse(List.of()).stream()
-        .map(Grant::format)
+        .map(RoleGrant::format)
         .collect(Collectors.joining(" "));
   }
 
   /** Returns whether the caller may open the page. */
   public boolean opens(String page) {
-    Optional<AccessRule> operation = Operations.page(page);
-    return may(operation, operation.flatMap(row -> Operations.cluster(row, page)).orElse(null));
+    Optional<AccessRule> operation = PermissionTable.page(page);
+    return may(operation, operation.flatMap(row -> PermissionTable.cluster(row, page)).orElse(null));
   }
 
   /** Returns whether the caller may run the form action on the current page's cluster. */
   public boolean does(String action) {
     Object subject = request.getAttribute("subject");
-    return may(Operations.action(action), subject == null ? null : subject.toString());
+    return may(PermissionTable.action(action), subject == null ? null : subject.toString());
   }
 
   private boolean may(Optional<AccessRule> operation, @Nullable String cluster) {
     return identity()
-        .map(who -> Gate.verdict(who, operation, cluster) == Permission.ALLOWED)
+        .map(who -> Authorizer.decide(who, operation, cluster) == AccessDecision.ALLOWED)
         .orElse(false);
   }
 }

@@ -17,11 +17,11 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.Gate;
+import org.failoverdashboard.web.access.Authorizer;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public class ApprovalsResource {
       @Nullable Long bytesAtRisk,
       boolean grown,
       boolean yours) {
-    static ApprovalItem of(Approvals.Assessment now) {
+    static ApprovalItem of(ApprovalService.Assessment now) {
       return new ApprovalItem(
           now.operation(),
           DecisionItem.of(now.decision()),
@@ -65,10 +65,10 @@ public class ApprovalsResource {
     }
   }
 
-  @Inject private Approvals approvals;
-  @Inject private OrderService ordering;
+  @Inject private ApprovalService approvalService;
+  @Inject private OperationService ordering;
   @Inject private Caller caller;
-  @Inject private Gate gate;
+  @Inject private Authorizer authorizer;
 
   /** Operations awaiting approval. */
   public record Waiting(List<org.failoverdashboard.failover.api.Operation> items) {
@@ -85,8 +85,8 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "200", description = "The pending operations")
   public Waiting waiting() {
     return new Waiting(
-        approvals.waiting().stream()
-            .filter(one -> caller.commanded().sees(one.cluster()))
+        approvalService.waiting().stream()
+            .filter(one -> caller.operableClusters().sees(one.cluster()))
             .toList());
   }
 
@@ -97,7 +97,7 @@ public class ApprovalsResource {
       description = "Review this before approving: the data at risk may have grown.")
   @APIResponse(responseCode = "200", description = "The operation and the current decision")
   public ApprovalItem assess(@PathParam("id") String id) {
-    return ApprovalItem.of(approvals.assess(mine(id, "review"), identity().name()));
+    return ApprovalItem.of(approvalService.assess(mine(id, "review"), identity().name()));
   }
 
   @POST
@@ -116,7 +116,7 @@ public class ApprovalsResource {
       throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
     ApprovalForm given = required(form);
-    approvals.approve(operation, caller.actor(), given.bytesAtRisk(), given.reason());
+    approvalService.approve(operation, caller.actor(), given.bytesAtRisk(), given.reason());
   }
 
   @POST
@@ -125,7 +125,7 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "204", description = "Denied")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void deny(@PathParam("id") String id, @Nullable ApprovalForm form) {
-    approvals.deny(mine(id, "deny"), caller.actor(), required(form).reason());
+    approvalService.deny(mine(id, "deny"), caller.actor(), required(form).reason());
   }
 
   /** Checks that the caller may operate the operation's cluster, which the URL does not name. */
@@ -137,9 +137,9 @@ public class ApprovalsResource {
             .map(org.failoverdashboard.failover.api.Operation::cluster)
             .filter(caller.visible()::sees)
             .orElseThrow(() -> new NotFoundException("There is no operation " + id + "."));
-    if (!caller.commanded().sees(cluster)) {
+    if (!caller.operableClusters().sees(cluster)) {
       String asked = what + " an operation on " + cluster;
-      gate.denied(caller.actor(), asked, cluster, identity().name() + " may not " + asked);
+      authorizer.recordDenial(caller.actor(), asked, cluster, identity().name() + " may not " + asked);
       throw new ForbiddenException("Your roles do not allow this on " + cluster + ".");
     }
     return operation;

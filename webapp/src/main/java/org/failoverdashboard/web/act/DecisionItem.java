@@ -1,12 +1,12 @@
 package org.failoverdashboard.web.act;
 
 import java.util.List;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Obstacle;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.OperationBlocker;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record DecisionItem(
     String rule,
-    Outcome outcome,
+    DecisionOutcome outcome,
     String reason,
     @Nullable String wouldPromote,
     @Nullable Long bytesAtRisk,
     @Nullable String loss,
     @Nullable Boolean lossExcluded,
     List<CandidateItem> candidates,
-    List<Veto> vetoes,
-    List<Veto> lifted,
+    List<GuardVeto> vetoes,
+    List<GuardVeto> lifted,
     List<VoteItem> votes,
-    List<Obstacle> obstacles) {
+    List<OperationBlocker> obstacles) {
 
   /**
    * @param position the end of the WAL it holds, as PostgreSQL writes it: {@code 16/B374D848}
@@ -49,7 +49,7 @@ public record DecisionItem(
       int timeline,
       boolean synchronous,
       @Nullable String blockedBy) {
-    static CandidateItem of(Candidate candidate) {
+    static CandidateItem of(PromotionCandidate candidate) {
       return new CandidateItem(
           candidate.node().name(),
           candidate.node().region(),
@@ -64,14 +64,14 @@ public record DecisionItem(
   public record VoteItem(String observer, Diagnosis.Kind diagnosis) {}
 
   public static DecisionItem of(Decision decision) {
-    Loss loss = decision.loss();
+    DataLoss loss = decision.loss();
     return new DecisionItem(
         decision.rule(),
         decision.outcome(),
         decision.reason(),
-        decision.first().map(candidate -> candidate.node().name()).orElse(null),
+        decision.bestCandidate().map(candidate -> candidate.node().name()).orElse(null),
         loss == null ? null : loss.bytes(),
-        loss == null ? null : loss.sentence(),
+        loss == null ? null : loss.describe(),
         loss == null ? null : Boolean.valueOf(!loss.isAtRisk()),
         decision.candidates().stream().map(CandidateItem::of).toList(),
         decision.vetoes(),

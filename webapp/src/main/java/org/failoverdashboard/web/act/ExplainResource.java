@@ -19,18 +19,18 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.failover.api.Explanation;
-import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.failover.api.Observers;
-import org.failoverdashboard.failover.api.PartsThere;
+import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.failover.api.RegionLoss;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.history.api.moves.Estimate;
-import org.failoverdashboard.history.api.moves.MovePreview;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.api.moves.OutageEstimate;
+import org.failoverdashboard.history.api.moves.RegionMovePreview;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.SeenRegions;
+import org.failoverdashboard.web.access.VisibleRegions;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource that predicts the response to a primary or region failure. */
@@ -56,16 +56,16 @@ public class ExplainResource {
       @Nullable String whyFirst,
       @Nullable Long actsInMs,
       @Nullable String writesWait,
-      Estimate estimate) {
+      OutageEstimate estimate) {
 
-    static ExplanationItem of(Explanation explanation, Estimate estimate) {
+    static ExplanationItem of(FailoverPrediction failoverPrediction, OutageEstimate estimate) {
       return new ExplanationItem(
-          explanation.cluster().name(),
-          explanation.losesPrimary(),
-          DecisionItem.of(explanation.decision()),
-          explanation.decision().whyFirst(explanation.cluster().policy()),
-          explanation.actsIn() == null ? null : explanation.actsIn().toMillis(),
-          explanation.writesWait(),
+          failoverPrediction.cluster().name(),
+          failoverPrediction.losesPrimary(),
+          DecisionItem.of(failoverPrediction.decision()),
+          failoverPrediction.decision().rankingReason(failoverPrediction.cluster().policy()),
+          failoverPrediction.actsIn() == null ? null : failoverPrediction.actsIn().toMillis(),
+          failoverPrediction.writesWait(),
           estimate);
     }
   }
@@ -77,19 +77,19 @@ public class ExplainResource {
    * @param program the Failover Dashboard components in that region
    */
   public record RegionExplanation(
-      String region, List<ExplanationItem> clusters, PartsThere program) {}
+      String region, List<ExplanationItem> clusters, RegionComponents program) {}
 
   static final int INCIDENTS = 200;
 
   /** Limited, because each region requires evaluating the whole fleet. */
   private static final int REGIONS = 100;
 
-  @Inject private Explanations explanations;
+  @Inject private PredictionService predictionService;
   @Inject private Inventory inventory;
-  @Inject private Incidents incidents;
+  @Inject private IncidentService incidentService;
   @Inject private Caller caller;
-  @Inject private SeenRegions seen;
-  @Inject private Observers observers;
+  @Inject private VisibleRegions seen;
+  @Inject private InstanceRegistry instanceRegistry;
 
   @Inject
   @ConfigProperty(name = "failover.db.region")
@@ -111,8 +111,8 @@ public class ExplainResource {
   public ExplanationItem cluster(@PathParam("name") String name) {
     return inventory
         .cluster(name)
-        .flatMap(cluster -> explanations.primaryLost(cluster.id()))
-        .map(explanation -> item(explanation, incidents.recent(INCIDENTS)))
+        .flatMap(cluster -> predictionService.primaryLost(cluster.id()))
+        .map(failoverPrediction -> item(failoverPrediction, incidentService.recent(INCIDENTS)))
         .orElseThrow(() -> new NotFoundException("No cluster called " + name + " is monitored."));
   }
 
@@ -131,15 +131,15 @@ public class ExplainResource {
         || inventory.regions().stream().noneMatch(region -> region.code().equals(code))) {
       throw new NotFoundException("There is no region " + code + ".");
     }
-    List<Incident> known = incidents.recent(INCIDENTS);
+    List<Incident> known = incidentService.recent(INCIDENTS);
     return new RegionExplanation(
         code,
-        explanations.regionLost(code).stream()
-            .filter(explanation -> caller.visible().sees(explanation.cluster().name()))
-            .map(explanation -> item(explanation, known))
+        predictionService.regionLost(code).stream()
+            .filter(failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
+            .map(failoverPrediction -> item(failoverPrediction, known))
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
-        PartsThere.of(code, observers.all(), controlRegion, redisRegion));
+        RegionComponents.of(code, instanceRegistry.all(), controlRegion, redisRegion));
   }
 
   /** The regions whose failure would have an impact. */
@@ -181,15 +181,15 @@ public class ExplainResource {
             .toList());
   }
 
-  private List<Explanation> touched(String region) {
-    return explanations.regionLost(region).stream()
-        .filter(explanation -> caller.visible().sees(explanation.cluster().name()))
+  private List<FailoverPrediction> touched(String region) {
+    return predictionService.regionLost(region).stream()
+        .filter(failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
         .toList();
   }
 
-  static ExplanationItem item(Explanation explanation, List<Incident> known) {
-    String cluster = explanation.cluster().name();
-    List<Incident> alike = known.stream().filter(it -> !MovePreview.isPlanned(it)).toList();
-    return ExplanationItem.of(explanation, Estimate.of(cluster, explanation.failsOver(), alike));
+  static ExplanationItem item(FailoverPrediction failoverPrediction, List<Incident> known) {
+    String cluster = failoverPrediction.cluster().name();
+    List<Incident> alike = known.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
+    return ExplanationItem.of(failoverPrediction, OutageEstimate.of(cluster, failoverPrediction.failsOver(), alike));
   }
 }

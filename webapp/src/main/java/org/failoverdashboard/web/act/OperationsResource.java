@@ -12,9 +12,9 @@ import jakarta.ws.rs.core.MediaType;
 import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
@@ -29,7 +29,7 @@ import org.failoverdashboard.web.rest.PathIds;
 @Tag(name = "Act")
 @ApplicationScoped
 public class OperationsResource {
-  @Inject private OrderService ordering;
+  @Inject private OperationService ordering;
   @Inject private Caller caller;
 
   @GET
@@ -39,13 +39,13 @@ public class OperationsResource {
       responseCode = "200",
       description = "A page of operations with their states and steps")
   public Page<Operation> operations(@BeanParam PageQuery page) {
-    Visible visible = caller.visible();
+    VisibleClusters visibleClusters = caller.visible();
     return page.by(
         UUID::fromString,
         (before, limit) ->
-            visible.everything()
+            visibleClusters.everything()
                 ? ordering.page(before, limit)
-                : ordering.pageOf(visible.clusters(), before, limit),
+                : ordering.pageOf(visibleClusters.clusters(), before, limit),
         Operation::id,
         operation -> operation);
   }

@@ -21,10 +21,10 @@ import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ClusterAssessment;
-import org.failoverdashboard.failover.api.Explanation;
-import org.failoverdashboard.failover.api.Explanations;
+import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -41,8 +41,8 @@ public class ReadinessResource {
   @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
-  @Inject private Explanations explanations;
-  @Inject private Incidents incidents;
+  @Inject private PredictionService predictionService;
+  @Inject private IncidentService incidentService;
 
   /**
    * The readiness of one cluster.
@@ -119,14 +119,14 @@ public class ReadinessResource {
     if (now) {
       readying.now(cluster.id());
     }
-    ClusterAssessment assessment = explanations.assess(cluster.id());
-    Explanation predicted = assessment.explanation();
+    ClusterAssessment assessment = predictionService.assess(cluster.id());
+    FailoverPrediction predicted = assessment.explanation();
     return ReadinessItem.of(
         cluster,
         assessment,
         predicted == null
             ? null
-            : ExplainResource.item(predicted, incidents.recent(ExplainResource.INCIDENTS)));
+            : ExplainResource.item(predicted, incidentService.recent(ExplainResource.INCIDENTS)));
   }
 
   @GET
@@ -136,7 +136,7 @@ public class ReadinessResource {
       description = "Returns the verdict and findings of every cluster you can view.")
   @APIResponse(responseCode = "200", description = "The counts and one item per cluster")
   public FleetReadiness fleet() {
-    Map<ClusterId, ClusterAssessment> all = explanations.assessAll();
+    Map<ClusterId, ClusterAssessment> all = predictionService.assessAll();
     return FleetReadiness.of(
         inventory.clusters().stream()
             .filter(cluster -> caller.visible().sees(cluster.name()))

@@ -13,7 +13,7 @@ import java.time.Instant;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.failover.api.TakeOvers;
+import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Act")
 @ApplicationScoped
 public class TakeOverResource {
-  @Inject private TakeOvers takeOvers;
+  @Inject private TakeoverService takeoverService;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
   @Inject private Time time;
@@ -54,7 +54,7 @@ public class TakeOverResource {
   public TakenOver takeOver(@PathParam("name") String name, @Nullable ReasonForm form) {
     return inventory
         .cluster(name)
-        .map(cluster -> takeOvers.takeOver(cluster, caller.actor(), ReasonForm.given(form)))
+        .map(cluster -> takeoverService.takeOver(cluster, caller.actor(), ReasonForm.given(form)))
         .map(pause -> new TakenOver(name, time.now().plus(pause)))
         .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
   }

@@ -19,15 +19,15 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.Alerts;
-import org.failoverdashboard.alerting.api.Channels;
-import org.failoverdashboard.alerting.api.Silence;
+import org.failoverdashboard.alerting.api.AlertService;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.Gate;
+import org.failoverdashboard.web.access.Authorizer;
 import org.failoverdashboard.web.act.ReasonForm;
-import org.failoverdashboard.web.rest.Moments;
+import org.failoverdashboard.web.rest.TimestampParser;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +41,10 @@ public class AlertsResource {
   /** The number of resolved alerts to return. */
   private static final int ENDED = 50;
 
-  @Inject private Alerts alerts;
-  @Inject private Channels channels;
+  @Inject private AlertService alertService;
+  @Inject private ChannelService channelService;
   @Inject private Caller caller;
-  @Inject private Gate gate;
+  @Inject private Authorizer authorizer;
 
   /**
    * The alerts visible to the caller. Alerts without a cluster require access to all clusters.
@@ -52,7 +52,7 @@ public class AlertsResource {
    * @param open newest first
    * @param ended the most recently resolved
    */
-  public record AlertList(List<Alert> open, List<Alert> ended, List<Silence> silences) {
+  public record AlertList(List<Alert> open, List<Alert> ended, List<AlertSilence> silences) {
     public AlertList {
       open = List.copyOf(open);
       ended = List.copyOf(ended);
@@ -73,13 +73,13 @@ public class AlertsResource {
           @QueryParam("as_of")
           @Nullable String asOf) {
     if (asOf != null) {
-      Instant moment = Moments.read("as_of", asOf);
-      return new AlertList(seen(alerts.openAt(moment)), List.of(), List.of());
+      Instant moment = TimestampParser.read("as_of", asOf);
+      return new AlertList(seen(alertService.openAt(moment)), List.of(), List.of());
     }
     return new AlertList(
-        seen(alerts.open()),
-        seen(alerts.ended(ENDED)),
-        caller.visible().everything() ? channels.silences() : List.of());
+        seen(alertService.open()),
+        seen(alertService.resolved(ENDED)),
+        caller.visible().everything() ? channelService.silences() : List.of());
   }
 
   @POST
@@ -92,25 +92,25 @@ public class AlertsResource {
   public Alert acknowledge(@PathParam("id") String id, @Nullable ReasonForm form) {
     UUID wanted = PathIds.uuid("id", "an alert's", id);
     Alert alert =
-        seen(alerts.open()).stream()
+        seen(alertService.open()).stream()
             .filter(open -> open.id().equals(wanted))
             .findFirst()
             .orElseThrow(() ->
                 new NotFoundException(
                     "There is no open alert " + id + ". It may have been resolved."));
-    if (!sees(caller.commanded(), alert)) {
+    if (!sees(caller.operableClusters(), alert)) {
       String asked = "acknowledge " + alert.key();
-      gate.denied(caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);
+      authorizer.recordDenial(caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);
       throw new ForbiddenException("Your roles do not allow this on " + alert.subject() + ".");
     }
-    return alerts.acknowledge(wanted, caller.actor(), ReasonForm.given(form));
+    return alertService.acknowledge(wanted, caller.actor(), ReasonForm.given(form));
   }
 
   private List<Alert> seen(List<Alert> all) {
     return all.stream().filter(alert -> sees(caller.visible(), alert)).toList();
   }
 
-  private static boolean sees(Visible visible, Alert alert) {
-    return alert.cluster() == null ? visible.everything() : visible.sees(alert.cluster());
+  private static boolean sees(VisibleClusters visibleClusters, Alert alert) {
+    return alert.cluster() == null ? visibleClusters.everything() : visibleClusters.sees(alert.cluster());
   }
 }

@@ -16,13 +16,13 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.alerting.api.Channel;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelForm;
-import org.failoverdashboard.alerting.api.Channels;
-import org.failoverdashboard.alerting.api.Channels.Hearer;
-import org.failoverdashboard.alerting.api.Channels.Tried;
-import org.failoverdashboard.alerting.api.Route;
-import org.failoverdashboard.alerting.api.Silence;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
+import org.failoverdashboard.alerting.api.ChannelService.ChannelTestResult;
+import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.SilenceForm;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Alerts")
 @ApplicationScoped
 public class ChannelsResource {
-  @Inject private Channels channels;
+  @Inject private ChannelService channelService;
   @Inject private Caller caller;
 
   /** An unpaginated list. */
@@ -51,8 +51,8 @@ public class ChannelsResource {
       summary = "List notification channels and their delivery status",
       description = "Parts of an address that may be secret are omitted.")
   @APIResponse(responseCode = "200", description = "All channels, by name")
-  public Items<Channel> channels() {
-    return new Items<>(channels.all());
+  public Items<NotificationChannel> channels() {
+    return new Items<>(channelService.all());
   }
 
   @PUT
@@ -66,8 +66,8 @@ public class ChannelsResource {
               + " changes to another host. See docs/alerts.md.")
   @APIResponse(responseCode = "200", description = "The channel")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public Channel save(@PathParam("name") String name, @Nullable ChannelForm form) {
-    return channels.save(name, form, caller.actor());
+  public NotificationChannel save(@PathParam("name") String name, @Nullable ChannelForm form) {
+    return channelService.save(name, form, caller.actor());
   }
 
   @DELETE
@@ -75,7 +75,7 @@ public class ChannelsResource {
   @Operation(summary = "Delete a notification channel")
   @APIResponse(responseCode = "204", description = "Deleted")
   public void delete(@PathParam("name") String name) {
-    channels.delete(name, caller.actor());
+    channelService.delete(name, caller.actor());
   }
 
   @POST
@@ -84,16 +84,16 @@ public class ChannelsResource {
   @APIResponse(
       responseCode = "200",
       description = "The delivery result and the receiver's response")
-  public Tried test(@PathParam("name") String name) {
-    return channels.test(name, caller.actor());
+  public ChannelTestResult test(@PathParam("name") String name) {
+    return channelService.test(name, caller.actor());
   }
 
   @GET
   @Path("routes")
   @Operation(summary = "List alert routes; without routes, every alert goes to all channels")
   @APIResponse(responseCode = "200", description = "All routes in evaluation order")
-  public Items<Route> routes() {
-    return new Items<>(channels.routes());
+  public Items<AlertRoute> routes() {
+    return new Items<>(channelService.routes());
   }
 
   @PUT
@@ -104,8 +104,8 @@ public class ChannelsResource {
           "The first matching route applies. If it sets go_on, later routes are also"
               + " evaluated. An alert that matches no route goes to all channels.")
   @APIResponse(responseCode = "200", description = "All routes in evaluation order")
-  public Items<Route> route(@Nullable List<@Nullable Route> routes) {
-    return new Items<>(channels.route(routes, caller.actor()));
+  public Items<AlertRoute> route(@Nullable List<@Nullable AlertRoute> routes) {
+    return new Items<>(channelService.replaceRoutes(routes, caller.actor()));
   }
 
   @GET
@@ -120,17 +120,17 @@ public class ChannelsResource {
       responseCode = "200",
       description =
           "The channels; after_minutes is the escalation delay for an unacknowledged alert")
-  public Items<Hearer> hearers(
+  public Items<AlertRecipient> hearers(
       @QueryParam("kind") @Nullable String kind, @QueryParam("cluster") @Nullable String cluster) {
-    return new Items<>(channels.hearers(kind, cluster));
+    return new Items<>(channelService.recipients(kind, cluster));
   }
 
   @GET
   @Path("silences")
   @Operation(summary = "List active silences")
   @APIResponse(responseCode = "200", description = "Active silences, ordered by expiry")
-  public Items<Silence> silences() {
-    return new Items<>(channels.silences());
+  public Items<AlertSilence> silences() {
+    return new Items<>(channelService.silences());
   }
 
   @POST
@@ -140,8 +140,8 @@ public class ChannelsResource {
       description =
           "Silenced alerts are still displayed. The fields minutes and reason are required.")
   @APIResponse(responseCode = "200", description = "The silence")
-  public Silence silence(@Nullable SilenceForm form) {
-    return channels.silence(form, caller.actor());
+  public AlertSilence silence(@Nullable SilenceForm form) {
+    return channelService.silence(form, caller.actor());
   }
 
   @DELETE
@@ -149,6 +149,6 @@ public class ChannelsResource {
   @Operation(summary = "End a silence now")
   @APIResponse(responseCode = "204", description = "The silence has ended")
   public void endSilence(@PathParam("id") String id) {
-    channels.endSilence(PathIds.uuid("id", "a silence's", id), caller.actor());
+    channelService.endSilence(PathIds.uuid("id", "a silence's", id), caller.actor());
   }
 }

@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
-import org.failoverdashboard.web.rest.Moments;
+import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ public record AuditFilter(
    * @param audited only of these clusters
    * @throws InvalidInputException with every field that is wrong
    */
-  public AuditQuery query(Visible audited) {
+  public AuditQuery query(VisibleClusters audited) {
     List<Violation> wrong = new ArrayList<>();
     String by = text("actor", actor, wrong);
     String about = text("object", object, wrong);
@@ -77,9 +77,9 @@ public record AuditFilter(
     if (given == null || given.isBlank()) {
       return null;
     }
-    Optional<Instant> at = Moments.parse(given.strip());
+    Optional<Instant> at = TimestampParser.parse(given.strip());
     if (at.isEmpty()) {
-      wrong.add(new Violation(field, Moments.wrong(given)));
+      wrong.add(new Violation(field, TimestampParser.errorMessage(given)));
     }
     return at.orElse(null);
   }

@@ -24,8 +24,8 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.history.api.audit.Audit;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
@@ -34,13 +34,13 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.EventItem;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
-import org.failoverdashboard.web.rest.ReadFrom;
+import org.failoverdashboard.web.rest.ReplicaReadable;
 import org.jspecify.annotations.Nullable;
 
 /** REST endpoints to search and export the audit log. */
 @Path("audit")
 @Tag(name = "History")
-@ReadFrom
+@ReplicaReadable
 @ApplicationScoped
 public class AuditResource {
   /**
@@ -49,7 +49,7 @@ public class AuditResource {
    */
   private static final Semaphore EXPORTS = new Semaphore(2);
 
-  @Inject private Audit audit;
+  @Inject private AuditLog auditLog;
   @Inject private Caller caller;
   @Inject private ObjectMapper json;
 
@@ -58,10 +58,10 @@ public class AuditResource {
   @Operation(summary = "Search the audit log, newest first")
   @APIResponse(responseCode = "200", description = "A page of events")
   public Page<EventItem> page(@BeanParam AuditParameters filter, @BeanParam PageQuery page) {
-    AuditQuery query = filter.query(caller.audited());
+    AuditQuery query = filter.query(caller.auditableClusters());
     return page.by(
         AuditCursor::parse,
-        (before, limit) -> audit.page(query, before, limit),
+        (before, limit) -> auditLog.page(query, before, limit),
         AuditCursor::of,
         EventItem::of);
   }
@@ -78,13 +78,13 @@ public class AuditResource {
       @BeanParam AuditParameters filter,
       @Parameter(description = "csv or jsonl") @QueryParam("format") @DefaultValue("csv")
           String format) {
-    AuditQuery query = filter.query(caller.audited());
+    AuditQuery query = filter.query(caller.auditableClusters());
     AuditFormat as =
         AuditFormat.of(format)
             .orElseThrow(
                 () -> new InvalidInputException("format", "must be csv or jsonl, was " + format));
     // What cannot be read at all is said before the first byte.
-    audit.page(query, null, 1);
+    auditLog.page(query, null, 1);
     StreamingOutput file = out -> write(query, as, out);
     return Response.ok(file, as.mediaType())
         .header("Content-Disposition", "attachment; filename=\"audit." + as.word() + "\"")
@@ -105,7 +105,7 @@ public class AuditResource {
   private void writeAll(AuditQuery query, AuditFormat as, OutputStream out) throws IOException {
     Writer writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
     writer.write(as.header());
-    audit.<IOException>each(query, event -> writer.write(line(as, event)));
+    auditLog.<IOException>forEach(query, event -> writer.write(line(as, event)));
     writer.flush();
   }
 
@@ -140,7 +140,7 @@ public class AuditResource {
     /**
      * @param audited only of these clusters
      */
-    AuditQuery query(Visible audited) {
+    AuditQuery query(VisibleClusters audited) {
       return new AuditFilter(actor, object, from, to, text).query(audited);
     }
   }

@@ -22,7 +22,7 @@ import org.eclipse.microprofile.health.Readiness;
 @Readiness
 @ApplicationScoped
 public class ControlDatabaseCheck implements HealthCheck {
-  private static final long PATIENCE_S = 1;
+  private static final long TIMEOUT_S = 1;
 
   @Resource(lookup = "jdbc/control", shareable = false)
   private DataSource database;
@@ -34,10 +34,10 @@ public class ControlDatabaseCheck implements HealthCheck {
   public HealthCheckResponse call() {
     Future<Boolean> answer = executor.submit(this::answers);
     try {
-      return answer.get(PATIENCE_S, TimeUnit.SECONDS) ? up() : down("no response");
+      return answer.get(TIMEOUT_S, TimeUnit.SECONDS) ? up() : down("no response");
     } catch (TimeoutException slow) {
       answer.cancel(true);
-      return down("no response within " + PATIENCE_S + " s");
+      return down("no response within " + TIMEOUT_S + " s");
     } catch (ExecutionException failed) {
       return down("it cannot be reached");
     } catch (InterruptedException stopping) {

@@ -29,8 +29,8 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
    * @return whether the key store was updated
    * @throws IOException if the files are invalid
    */
-  boolean follow() throws IOException {
-    PemPair pair = PemPair.read(certificates, key);
+  boolean updateKeyStore() throws IOException {
+    PemCertificateAndKey pair = PemCertificateAndKey.read(certificates, key);
     if (stored().equals(pair.chain())) {
       return false;
     }

@@ -25,7 +25,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
-import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class ClustersResource {
   @Inject private InventoryEditor editor;
-  @Inject private Edits edits;
+  @Inject private InventoryRequestHandler requestHandler;
   @Inject private Caller caller;
   @Context private UriInfo uri;
 
@@ -53,7 +53,7 @@ public class ClustersResource {
   public Page<ClusterForm> clusters(@BeanParam PageQuery page) {
     return page.byName(
         editor.clusters().stream()
-            .map(Stored::form)
+            .map(VersionedForm::form)
             .filter(cluster -> caller.visible().sees(String.valueOf(cluster.name())))
             .toList(),
         cluster -> String.valueOf(cluster.name()));
@@ -70,9 +70,9 @@ public class ClustersResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @QueryParam("check") @DefaultValue("true") boolean check, ClusterForm form) {
-    edits.write(new InventoryEdit.CreateCluster(Edits.required(form)), check);
+    requestHandler.write(new InventoryEdit.CreateCluster(InventoryRequestHandler.required(form)), check);
     String name = String.valueOf(form.name());
-    return Versions.created(uri.getAbsolutePathBuilder().path(name).build(), edits.cluster(name));
+    return EntityTags.created(uri.getAbsolutePathBuilder().path(name).build(), requestHandler.cluster(name));
   }
 
   @GET
@@ -80,7 +80,7 @@ public class ClustersResource {
   @Operation(summary = "Get a cluster; the ETag also covers its nodes and policy")
   @APIResponse(responseCode = "200", description = "The cluster")
   public Response cluster(@PathParam("name") String name) {
-    return Versions.ok(edits.cluster(name));
+    return EntityTags.ok(requestHandler.cluster(name));
   }
 
   @PUT
@@ -96,9 +96,9 @@ public class ClustersResource {
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       @QueryParam("check") @DefaultValue("true") boolean check,
       ClusterForm form) {
-    long seen = Versions.seen(ifMatch);
-    edits.write(new InventoryEdit.ReplaceCluster(name, seen, Edits.required(form)), check);
-    return Versions.ok(edits.cluster(name));
+    long seen = EntityTags.parseIfMatch(ifMatch);
+    requestHandler.write(new InventoryEdit.ReplaceCluster(name, seen, InventoryRequestHandler.required(form)), check);
+    return EntityTags.ok(requestHandler.cluster(name));
   }
 
   @DELETE
@@ -107,6 +107,6 @@ public class ClustersResource {
   @APIResponse(responseCode = "204", description = "Deleted")
   public void delete(
       @PathParam("name") String name, @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    edits.write(new InventoryEdit.DeleteCluster(name, Versions.seen(ifMatch)));
+    requestHandler.write(new InventoryEdit.DeleteCluster(name, EntityTags.parseIfMatch(ifMatch)));
   }
 }

@@ -16,12 +16,12 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.Discovery;
-import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.regions.api.postgres.Admission;
+import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a whole cluster from one reachable node. */
@@ -41,8 +41,8 @@ public class DiscoveryResource {
   public record Answer(
       boolean created, ClusterForm cluster, boolean complete, List<String> notes) {}
 
-  @Inject private Discovery discovery;
-  @Inject private Edits edits;
+  @Inject private ClusterDiscovery discovery;
+  @Inject private InventoryRequestHandler requestHandler;
 
   @POST
   @Path("clusters/discover")
@@ -55,10 +55,10 @@ public class DiscoveryResource {
   @APIResponse(responseCode = "200", description = "The discovered cluster, without passwords")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Answer discover(DiscoveryForm form) {
-    Discovered found = discovery.discover(Edits.required(form));
+    DiscoveredCluster found = discovery.discover(InventoryRequestHandler.required(form));
     boolean create = Boolean.FALSE.equals(form.dryRun());
     if (create) {
-      edits.write(new InventoryEdit.CreateCluster(found.cluster()), true);
+      requestHandler.write(new InventoryEdit.CreateCluster(found.cluster()), true);
     }
     return new Answer(create, withoutPasswords(found.cluster()), found.complete(), found.notes());
   }
@@ -71,7 +71,7 @@ public class DiscoveryResource {
           "Returns SQL to run as a superuser in psql on the primary, and the"
               + " pg_hba.conf line for every server. No server is queried.")
   @APIResponse(responseCode = "200", description = "The SQL and the pg_hba.conf line")
-  public Admission admission(
+  public NodeSetupScript admission(
       @Parameter(
               description =
                   "One of the servers; used to determine the client address for pg_hba.conf")
@@ -81,11 +81,11 @@ public class DiscoveryResource {
           @Nullable Integer port,
       @QueryParam("user") @DefaultValue("failover") String user,
       @QueryParam("database") @DefaultValue("postgres") String database) {
-    return discovery.admission(host, port, user, database);
+    return discovery.setupScript(host, port, user, database);
   }
 
   private static ClusterForm withoutPasswords(ClusterForm cluster) {
-    List<NodeForm> nodes = Edits.nodes(cluster).stream().map(NodeForm::withoutPassword).toList();
+    List<NodeForm> nodes = InventoryRequestHandler.nodes(cluster).stream().map(NodeForm::withoutPassword).toList();
     return new ClusterForm(
         cluster.name(), cluster.policy(), cluster.paused(), cluster.tags(), nodes);
   }

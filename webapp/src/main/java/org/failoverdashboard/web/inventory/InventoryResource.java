@@ -16,17 +16,17 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.alerting.api.AlertingForm;
-import org.failoverdashboard.alerting.api.Channels;
+import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.SeenRegions;
-import org.failoverdashboard.web.table.ServerTable;
-import org.failoverdashboard.web.table.TableProvider;
-import org.failoverdashboard.web.yaml.Document;
+import org.failoverdashboard.web.access.VisibleRegions;
+import org.failoverdashboard.web.table.CsvServerList;
+import org.failoverdashboard.web.table.CsvServerListReader;
+import org.failoverdashboard.web.yaml.ConfigurationDocument;
 import org.failoverdashboard.web.yaml.YamlProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +39,10 @@ public class InventoryResource {
   public record Imported(boolean dryRun, List<InventoryChange> changes) {}
 
   @Inject private InventoryEditor editor;
-  @Inject private Edits edits;
+  @Inject private InventoryRequestHandler requestHandler;
   @Inject private Caller caller;
-  @Inject private SeenRegions regions;
-  @Inject private Channels channels;
+  @Inject private VisibleRegions regions;
+  @Inject private ChannelService channelService;
 
   @GET
   @Produces({YamlProvider.YAML + ";qs=1", MediaType.APPLICATION_JSON + ";qs=0.9"})
@@ -53,19 +53,19 @@ public class InventoryResource {
               + " alerting=true, it also contains the notification channels and routes,"
               + " without addresses and secrets.")
   @APIResponse(responseCode = "200", description = "The inventory as YAML, or as JSON")
-  public Document export(
+  public ConfigurationDocument export(
       @Parameter(description = "Include notification channels and alert routes")
           @QueryParam("alerting")
           @DefaultValue("false")
           boolean alerting) {
     InventoryForm inventory = editor.export().only(caller.visible()::sees, regions::sees);
-    return Document.of(inventory, alerting ? alerting() : null);
+    return ConfigurationDocument.of(inventory, alerting ? alerting() : null);
   }
 
   /** Returns null while the control database is unavailable. Only the inventory is cached. */
   private @Nullable AlertingForm alerting() {
     try {
-      AlertingForm all = caller.visible().everything() ? channels.export() : null;
+      AlertingForm all = caller.visible().everything() ? channelService.export() : null;
       return all == null || (all.channels() == null && all.routes() == null) ? null : all;
     } catch (ControlDatabaseException away) {
       return null;
@@ -97,25 +97,25 @@ public class InventoryResource {
           @QueryParam("check")
           @DefaultValue("false")
           boolean check,
-      Document form) {
-    return taken(Edits.required(form), prune, new Options(dryRun, check));
+      ConfigurationDocument form) {
+    return taken(InventoryRequestHandler.required(form), prune, new Options(dryRun, check));
   }
 
   @POST
   @Path("import")
-  @Consumes({TableProvider.CSV, "text/tab-separated-values"})
+  @Consumes({CsvServerListReader.CSV, "text/tab-separated-values"})
   @Produces(MediaType.APPLICATION_JSON)
   @Operation(hidden = true)
   public Imported takeTable(
       @QueryParam("dry_run") @DefaultValue("false") boolean dryRun,
       @QueryParam("prune") @DefaultValue("false") boolean prune,
       @QueryParam("check") @DefaultValue("false") boolean check,
-      ServerTable table) {
-    InventoryForm form = Edits.required(table).into(editor.export());
-    return table.changing(() -> taken(Document.of(form, null), prune, new Options(dryRun, check)));
+      CsvServerList table) {
+    InventoryForm form = InventoryRequestHandler.required(table).mergeInto(editor.export());
+    return table.withLineNumbers(() -> taken(ConfigurationDocument.of(form, null), prune, new Options(dryRun, check)));
   }
 
-  private Imported taken(Document form, boolean prune, Options options) {
-    return new Imported(options.dryRun(), edits.now(form.toEdit(prune, channels), options));
+  private Imported taken(ConfigurationDocument form, boolean prune, Options options) {
+    return new Imported(options.dryRun(), requestHandler.now(form.toEdit(prune, channelService), options));
   }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class NodesResource {
-  @Inject private Edits edits;
+  @Inject private InventoryRequestHandler requestHandler;
   @Context private UriInfo uri;
 
   @GET
@@ -44,7 +44,7 @@ public class NodesResource {
   @APIResponse(responseCode = "200", description = "A page of nodes")
   public Page<NodeForm> nodes(@PathParam("cluster") String cluster, @BeanParam PageQuery page) {
     return page.byName(
-        Edits.nodes(edits.cluster(cluster).form()), node -> String.valueOf(node.name()));
+        InventoryRequestHandler.nodes(requestHandler.cluster(cluster).form()), node -> String.valueOf(node.name()));
   }
 
   @POST
@@ -60,10 +60,10 @@ public class NodesResource {
       @PathParam("cluster") String cluster,
       @QueryParam("check") @DefaultValue("true") boolean check,
       NodeForm form) {
-    edits.write(new InventoryEdit.CreateNode(cluster, Edits.required(form)), check);
+    requestHandler.write(new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.required(form)), check);
     String name = String.valueOf(form.name());
-    return Versions.created(
-        uri.getAbsolutePathBuilder().path(name).build(), edits.node(cluster, name));
+    return EntityTags.created(
+        uri.getAbsolutePathBuilder().path(name).build(), requestHandler.node(cluster, name));
   }
 
   @GET
@@ -71,7 +71,7 @@ public class NodesResource {
   @Operation(summary = "Get a node; the ETag is its cluster's version")
   @APIResponse(responseCode = "200", description = "The node; its password is never shown")
   public Response node(@PathParam("cluster") String cluster, @PathParam("node") String node) {
-    return Versions.ok(edits.node(cluster, node));
+    return EntityTags.ok(requestHandler.node(cluster, node));
   }
 
   @PUT
@@ -88,9 +88,9 @@ public class NodesResource {
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       @QueryParam("check") @DefaultValue("true") boolean check,
       NodeForm form) {
-    long seen = Versions.seen(ifMatch);
-    edits.write(new InventoryEdit.ReplaceNode(cluster, node, seen, Edits.required(form)), check);
-    return Versions.ok(edits.node(cluster, node));
+    long seen = EntityTags.parseIfMatch(ifMatch);
+    requestHandler.write(new InventoryEdit.ReplaceNode(cluster, node, seen, InventoryRequestHandler.required(form)), check);
+    return EntityTags.ok(requestHandler.node(cluster, node));
   }
 
   @DELETE
@@ -103,6 +103,6 @@ public class NodesResource {
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    edits.write(new InventoryEdit.DeleteNode(cluster, node, Versions.seen(ifMatch)));
+    requestHandler.write(new InventoryEdit.DeleteNode(cluster, node, EntityTags.parseIfMatch(ifMatch)));
   }
 }

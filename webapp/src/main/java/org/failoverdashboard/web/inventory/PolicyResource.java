@@ -17,7 +17,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class PolicyResource {
-  @Inject private Edits edits;
+  @Inject private InventoryRequestHandler requestHandler;
 
   @GET
   @Path("clusters/{cluster}/policy")
   @Operation(summary = "Get the policy of a cluster; the ETag is the cluster's version")
   @APIResponse(responseCode = "200", description = "The policy, every field filled in")
   public Response policy(@PathParam("cluster") String cluster) {
-    return answer(edits.cluster(cluster));
+    return answer(requestHandler.cluster(cluster));
   }
 
   @PUT
@@ -48,13 +48,13 @@ public class PolicyResource {
       @PathParam("cluster") String cluster,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       PolicyForm form) {
-    edits.write(
-        new InventoryEdit.ReplacePolicy(cluster, Versions.seen(ifMatch), Edits.required(form)));
-    return answer(edits.cluster(cluster));
+    requestHandler.write(
+        new InventoryEdit.ReplacePolicy(cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
+    return answer(requestHandler.cluster(cluster));
   }
 
-  private static Response answer(Stored<ClusterForm> cluster) {
+  private static Response answer(VersionedForm<ClusterForm> cluster) {
     PolicyForm policy = cluster.form().policy();
-    return Versions.ok(new Stored<>(policy == null ? PolicyForm.EMPTY : policy, cluster.version()));
+    return EntityTags.ok(new VersionedForm<>(policy == null ? PolicyForm.EMPTY : policy, cluster.version()));
   }
 }

@@ -23,8 +23,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.edits.Stored;
-import org.failoverdashboard.web.access.SeenRegions;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
+import org.failoverdashboard.web.access.VisibleRegions;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class RegionsResource {
   @Inject private InventoryEditor editor;
-  @Inject private Edits edits;
-  @Inject private SeenRegions seen;
+  @Inject private InventoryRequestHandler requestHandler;
+  @Inject private VisibleRegions seen;
   @Context private UriInfo uri;
 
   @GET
@@ -48,7 +48,7 @@ public class RegionsResource {
   public Page<RegionForm> regions(@BeanParam PageQuery page) {
     return page.byName(
         editor.regions().stream()
-            .map(Stored::form)
+            .map(VersionedForm::form)
             .filter(region -> seen.sees(String.valueOf(region.code())))
             .toList(),
         region -> String.valueOf(region.code()));
@@ -62,9 +62,9 @@ public class RegionsResource {
       description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(RegionForm form) {
-    edits.write(new InventoryEdit.CreateRegion(Edits.required(form)));
+    requestHandler.write(new InventoryEdit.CreateRegion(InventoryRequestHandler.required(form)));
     String code = String.valueOf(form.code());
-    return Versions.created(uri.getAbsolutePathBuilder().path(code).build(), edits.region(code));
+    return EntityTags.created(uri.getAbsolutePathBuilder().path(code).build(), requestHandler.region(code));
   }
 
   @GET
@@ -73,9 +73,9 @@ public class RegionsResource {
   @APIResponse(responseCode = "200", description = "The region")
   public Response region(@PathParam("code") String code) {
     if (!seen.sees(code)) {
-      throw Edits.noRegion(code);
+      throw InventoryRequestHandler.noRegion(code);
     }
-    return Versions.ok(edits.region(code));
+    return EntityTags.ok(requestHandler.region(code));
   }
 
   @PUT
@@ -86,9 +86,9 @@ public class RegionsResource {
       @PathParam("code") String code,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       RegionForm form) {
-    edits.write(
-        new InventoryEdit.ReplaceRegion(code, Versions.seen(ifMatch), Edits.required(form)));
-    return Versions.ok(edits.region(code));
+    requestHandler.write(
+        new InventoryEdit.ReplaceRegion(code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
+    return EntityTags.ok(requestHandler.region(code));
   }
 
   @DELETE
@@ -98,6 +98,6 @@ public class RegionsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public void delete(
       @PathParam("code") String code, @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    edits.write(new InventoryEdit.DeleteRegion(code, Versions.seen(ifMatch)));
+    requestHandler.write(new InventoryEdit.DeleteRegion(code, EntityTags.parseIfMatch(ifMatch)));
   }
 }

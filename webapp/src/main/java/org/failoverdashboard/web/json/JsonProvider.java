@@ -8,7 +8,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.ext.Provider;
 
 /**
- * Makes JAX-RS use the mapper from {@link Json} instead of JSON-B. Liberty creates it before CDI is
+ * Makes JAX-RS use the mapper from {@link JsonMapperProducer} instead of JSON-B. Liberty creates it before CDI is
  * ready, so it cannot use constructor injection. The priority places it before Jackson's own
  * provider.
  */
@@ -18,6 +18,6 @@ import jakarta.ws.rs.ext.Provider;
 @Produces({MediaType.APPLICATION_JSON, "application/*+json"})
 public class JsonProvider extends JacksonJsonProvider {
   public JsonProvider() {
-    super(new Json().mapper());
+    super(new JsonMapperProducer().mapper());
   }
 }

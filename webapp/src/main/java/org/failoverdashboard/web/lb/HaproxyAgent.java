@@ -28,10 +28,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
-import org.failoverdashboard.monitoring.api.routing.Verdict;
-import org.failoverdashboard.monitoring.api.routing.Verdict.Question;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public class HaproxyAgent {
   /** Longer than any path with two names in it. */
   private static final int LONGEST_QUESTION = 512;
 
-  private static final int PATIENCE_MS = 1_000;
+  private static final int TIMEOUT_MS = 1_000;
   private static final int MOST_AT_ONCE = 1_000;
   private static final Duration AGAIN = Duration.ofSeconds(1);
   private static final String PREFIX = "/lb/v1";
@@ -70,7 +70,7 @@ public class HaproxyAgent {
   @Resource(lookup = THREADS)
   private ManagedThreadFactory threads;
 
-  @Inject private LiveState live;
+  @Inject private LiveClusterViews live;
 
   @Inject
   @ConfigProperty(name = "failover.agent.port", defaultValue = "9480")
@@ -160,7 +160,7 @@ public class HaproxyAgent {
 
   private void serve(Socket asking) {
     try (asking) {
-      asking.setSoTimeout(PATIENCE_MS);
+      asking.setSoTimeout(TIMEOUT_MS);
       Optional<String> answer = answer(live, question(asking));
       if (answer.isPresent()) {
         asking.getOutputStream().write((answer.get() + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -186,13 +186,13 @@ public class HaproxyAgent {
    * @param question the path of the same question by HTTP, {@code max_lag} included
    * @return {@code up} or {@code down}; empty where nothing should change
    */
-  static Optional<String> answer(LiveState live, String question) {
+  static Optional<String> answer(LiveClusterViews live, String question) {
     String[] parts = question.strip().split("\\?max_lag=", 2);
     Optional<MaxLag> maxLag = parts.length == 1 ? Optional.empty() : MaxLag.parse(parts[1]);
     if (!parts[0].startsWith(PREFIX) || parts.length > 1 && maxLag.isEmpty()) {
       return Optional.empty();
     }
-    return NodeQuery.of(live, parts[0].substring(PREFIX.length()))
+    return LoadBalancerCheck.of(live, parts[0].substring(PREFIX.length()))
         .filter(asked -> !isDisputed(asked))
         .flatMap(asked -> {
           if (asked.verdict(maxLag.orElse(null)).usable()) {
@@ -203,10 +203,10 @@ public class HaproxyAgent {
   }
 
   /** Leaves routing unchanged until an operator resolves a disputed primary. */
-  private static boolean isDisputed(NodeQuery asked) {
+  private static boolean isDisputed(LoadBalancerCheck asked) {
     NodeId claimant = asked.cluster().claimant();
     NodeId node = asked.node().id();
-    return asked.question() == Question.PRIMARY
+    return asked.question() == TrafficType.PRIMARY
         && claimant != null
         && (node.equals(claimant) || node.equals(asked.cluster().primary()));
   }
@@ -217,9 +217,9 @@ public class HaproxyAgent {
    * read-only, because the inventory or passwords may be outdated. A standby keeps its readers if
    * only monitoring fails or its lag is unknown.
    */
-  private static boolean isSure(NodeQuery asked) {
+  private static boolean isSure(LoadBalancerCheck asked) {
     NodeState state = asked.node().state();
-    if (asked.question() == Question.PRIMARY) {
+    if (asked.question() == TrafficType.PRIMARY) {
       ClusterView cluster = asked.cluster();
       NodeId leads = cluster.successor() == null ? cluster.primary() : cluster.successor();
       if (leads == null) {
@@ -235,7 +235,7 @@ public class HaproxyAgent {
 
   private static boolean takesWrites(ClusterView cluster, NodeId node) {
     return cluster.nodes().stream()
-        .anyMatch(seen -> seen.id().equals(node) && Verdict.serves(seen));
+        .anyMatch(seen -> seen.id().equals(node) && RoutingDecision.serves(seen));
   }
 
   private static void close(ServerSocket socket) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
-import org.failoverdashboard.monitoring.api.routing.Verdict;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
@@ -43,7 +43,7 @@ public class LoadBalancerServlet extends HttpServlet {
           "Unknown cluster, node or check",
           "Use /lb/v1/clusters/{cluster}/nodes/{node}/primary, /replica?max_lag=10s or" + " /any.");
 
-  @Inject private transient LiveState live;
+  @Inject private transient LiveClusterViews live;
   @Inject private transient ProblemWriter problems;
 
   @Override
@@ -60,7 +60,7 @@ public class LoadBalancerServlet extends HttpServlet {
       problems.write(LAG, request, response);
       return;
     }
-    Optional<NodeQuery> asked = NodeQuery.of(live, request.getPathInfo());
+    Optional<LoadBalancerCheck> asked = LoadBalancerCheck.of(live, request.getPathInfo());
     if (asked.isEmpty()) {
       problems.write(ADDRESS, request, response);
       return;
@@ -68,9 +68,9 @@ public class LoadBalancerServlet extends HttpServlet {
     answer(response, asked.get().verdict(maxLag.orElse(null)));
   }
 
-  private static void answer(HttpServletResponse response, Verdict verdict) throws IOException {
-    byte[] body = (verdict.why() + "\n").getBytes(StandardCharsets.UTF_8);
-    response.setStatus(verdict.usable() ? 200 : 503);
+  private static void answer(HttpServletResponse response, RoutingDecision routingDecision) throws IOException {
+    byte[] body = (routingDecision.why() + "\n").getBytes(StandardCharsets.UTF_8);
+    response.setStatus(routingDecision.usable() ? 200 : 503);
     response.setContentType("text/plain; charset=utf-8");
     response.setHeader("Cache-Control", "no-store");
     response.setContentLength(body.length);

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.web.company.RefusedException;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.jspecify.annotations.Nullable;
 
@@ -75,17 +75,17 @@ final class LdapDirectory {
   private static final Pattern OVER = Pattern.compile("\\bdata (532|773)\\b");
 
   private final LdapSettings settings;
-  private final LdapServers servers;
+  private final LdapConnector servers;
 
   /**
    * An authenticated LDAP user.
    *
    * @param subject the user's id in the directory
    * @param former the id that earlier releases used
-   * @param groups the DN and first RDN value of each group, normalized by {@link #spelled}
+   * @param groups the DN and first RDN value of each group, normalized by {@link #normalize}
    */
-  record Found(String subject, String former, List<String> groups) {
-    Found {
+  record LdapUser(String subject, String former, List<String> groups) {
+    LdapUser {
       groups = List.copyOf(groups);
     }
   }
@@ -95,32 +95,32 @@ final class LdapDirectory {
    */
   LdapDirectory(LdapSettings settings, SSLSocketFactory trusting, Time time) {
     this.settings = settings;
-    this.servers = new LdapServers(settings, trusting, time);
+    this.servers = new LdapConnector(settings, trusting, time);
   }
 
   /**
    * @return empty if the name or password is wrong
    * @throws LDAPException if the directory is unavailable
-   * @throws RefusedException if the password has expired or must be changed
+   * @throws SignInRefusedException if the password has expired or must be changed
    */
-  Optional<Found> byPassword(String name, String password) throws LDAPException, RefusedException {
-    LdapServers.Line line = servers.connect();
-    try (LDAPConnection connection = line.connection()) {
-      lookUp(connection);
+  Optional<LdapUser> byPassword(String name, String password) throws LDAPException, SignInRefusedException {
+    LdapConnector.OpenLdapConnection openLdapConnection = servers.connect();
+    try (LDAPConnection connection = openLdapConnection.connection()) {
+      bindForSearch(connection);
       @Nullable SearchResultEntry entry = password.isEmpty() ? null : entry(connection, name);
-      boolean right = isOf(connection, entry, name, password);
+      boolean right = bindAsUser(connection, entry, name, password);
       if (entry == null || !right) {
         return Optional.empty();
       }
-      lookUp(connection);
+      bindForSearch(connection);
       return Optional.of(found(entry, groups(connection, entry.getDN(), name)));
     } catch (LDAPException ill) {
-      servers.failed(line.server(), line.address());
+      servers.failed(openLdapConnection.server(), openLdapConnection.address());
       throw ill;
     }
   }
 
-  private void lookUp(LDAPConnection connection) throws LDAPException {
+  private void bindForSearch(LDAPConnection connection) throws LDAPException {
     if (settings.bindDn().isPresent()) {
       connection.bind(settings.bindDn().get(), settings.bindPassword());
     }
@@ -158,9 +158,9 @@ final class LdapDirectory {
   /**
    * Never sends an empty password, which directories accept as an anonymous bind (RFC 4513, 5.1.2).
    */
-  private boolean isOf(
+  private boolean bindAsUser(
       LDAPConnection connection, @Nullable SearchResultEntry entry, String name, String password)
-      throws LDAPException, RefusedException {
+      throws LDAPException, SignInRefusedException {
     String dn =
         entry == null
             ? new DN(new RDN("cn", "nobody"), new DN(settings.people())).toString()
@@ -169,8 +169,8 @@ final class LdapDirectory {
       connection.bind(dn, password.isEmpty() ? "none" : password);
       return true;
     } catch (LDAPException failed) {
-      if (isOver(failed)) {
-        throw new RefusedException(
+      if (isPasswordExpired(failed)) {
+        throw new SignInRefusedException(
             SignInRefusal.PASSWORD_OVER,
             "The password in the directory has expired or must be changed",
             settings.known(name));
@@ -187,29 +187,29 @@ final class LdapDirectory {
    * changed) if the password is otherwise correct ([MS-ERREF], 2.2). Other servers use a control
    * (draft-vchu-ldap-pwd-policy).
    */
-  private static boolean isOver(LDAPException failed) {
+  private static boolean isPasswordExpired(LDAPException failed) {
     return failed.getResponseControl(PasswordExpiredControl.PASSWORD_EXPIRED_OID) != null
         || OVER.matcher(String.valueOf(failed.getDiagnosticMessage())).find();
   }
 
   /** Earlier releases read every id as text, and used the DN if there was none. */
-  private Found found(SearchResultEntry entry, List<String> groups) {
+  private LdapUser found(SearchResultEntry entry, List<String> groups) {
     @Nullable String id =
         settings.ids().stream().filter(entry::hasAttribute).findFirst().orElse(null);
     if (id == null) {
-      return new Found(entry.getDN(), entry.getDN(), groups);
+      return new LdapUser(entry.getDN(), entry.getDN(), groups);
     }
     byte[] value = entry.getAttributeValueBytes(id);
     if (id.equalsIgnoreCase(GUID)) {
-      return new Found(guid(value), entry.getDN(), groups);
+      return new LdapUser(guid(value), entry.getDN(), groups);
     }
     String text = new String(value, StandardCharsets.UTF_8);
     if (Arrays.equals(text.getBytes(StandardCharsets.UTF_8), value)
         && text.chars().noneMatch(Character::isISOControl)) {
-      return new Found(text, entry.getDN(), groups);
+      return new LdapUser(text, entry.getDN(), groups);
     }
     // PostgreSQL cannot store U+0000 in text, so no stored subject contains it.
-    return new Found(
+    return new LdapUser(
         HexFormat.of().formatHex(value), text.indexOf(0) < 0 ? text : entry.getDN(), groups);
   }
 
@@ -350,14 +350,14 @@ final class LdapDirectory {
       return Stream.concat(
               Stream.of(group),
               first == null ? Stream.of() : Arrays.stream(first.getAttributeValues()))
-          .map(LdapDirectory::spelled);
+          .map(LdapDirectory::normalize);
     } catch (LDAPException noDn) {
-      return Stream.of(spelled(group));
+      return Stream.of(normalize(group));
     }
   }
 
   /** Normalizes a group name. LDAP names are case-insensitive (RFC 4517, 4.2.11). */
-  static String spelled(String group) {
+  static String normalize(String group) {
     try {
       return new DN(group).toNormalizedString();
     } catch (LDAPException noDn) {

@@ -3,7 +3,7 @@ package org.failoverdashboard.web.ldap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.RoleMap;
+import org.failoverdashboard.access.api.GroupRoleMapping;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
  */
 record LdapSettings(
     List<HostPort> servers,
-    Secrecy secrecy,
+    LdapTlsMode secrecy,
     Optional<String> bindDn,
     String bindPassword,
     String people,
@@ -32,7 +32,7 @@ record LdapSettings(
     String groups,
     Optional<String> groupsBelow,
     String label,
-    RoleMap roles,
+    GroupRoleMapping roles,
     Duration life,
     Optional<String> authorities) {
 
@@ -42,7 +42,7 @@ record LdapSettings(
   }
 
   /** How a connection to a directory is encrypted. */
-  enum Secrecy {
+  enum LdapTlsMode {
     /** From the beginning ({@code ldaps}). */
     TLS,
     /** Upgraded before credentials are sent (StartTLS, RFC 4511, 4.14). */
@@ -53,7 +53,7 @@ record LdapSettings(
 
   /** Returns the directory's URL. */
   String issuer() {
-    return (secrecy == Secrecy.TLS ? "ldaps://" : "ldap://") + servers.getFirst();
+    return (secrecy == LdapTlsMode.TLS ? "ldaps://" : "ldap://") + servers.getFirst();
   }
 
   /** Returns the local name of an LDAP user. */

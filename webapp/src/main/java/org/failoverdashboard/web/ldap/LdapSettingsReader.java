@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.web.company.CompanySettings;
-import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
+import org.failoverdashboard.web.company.IdentityProviderSettings;
+import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 
 /** Parses the LDAP settings and collects all errors, each with the name of its variable. */
 final class LdapSettingsReader {
@@ -23,7 +23,7 @@ final class LdapSettingsReader {
   /** Active Directory has the second one. */
   private static final List<String> IDS = List.of("entryUUID", LdapDirectory.GUID);
 
-  private final CompanySettings company;
+  private final IdentityProviderSettings company;
 
   /**
    * The result of parsing.
@@ -38,7 +38,7 @@ final class LdapSettingsReader {
   }
 
   private LdapSettingsReader(Function<String, Optional<String>> given) {
-    company = new CompanySettings(PREFIX, given);
+    company = new IdentityProviderSettings(PREFIX, given);
   }
 
   /**
@@ -58,13 +58,13 @@ final class LdapSettingsReader {
   private LdapSettings settings() {
     boolean startTls = startTls();
     List<URI> urls = urls(startTls);
-    Secrecy secrecy = secrecy(urls.getFirst(), startTls);
-    int usual = secrecy == Secrecy.TLS ? TLS_PORT : PORT;
+    LdapTlsMode ldapTlsMode = secrecy(urls.getFirst(), startTls);
+    int usual = ldapTlsMode == LdapTlsMode.TLS ? TLS_PORT : PORT;
     return new LdapSettings(
         urls.stream()
             .map(url -> new HostPort(url.getHost(), url.getPort() < 0 ? usual : url.getPort()))
             .toList(),
-        secrecy,
+        ldapTlsMode,
         company.text("BIND_DN"),
         company.text("BIND_PASSWORD").orElse(""),
         people(),
@@ -73,8 +73,8 @@ final class LdapSettingsReader {
         company.text("GROUPS_ATTRIBUTE").orElse("memberOf"),
         company.text("GROUPS").map(below -> entry("GROUPS", below)),
         company.label(urls.getFirst().getHost()),
-        company.roles().spelled(LdapDirectory::spelled),
-        company.life(),
+        company.roles().withNormalizedNames(LdapDirectory::normalize),
+        company.sessionLifetime(),
         company.text("CA_FILE"));
   }
 
@@ -97,7 +97,7 @@ final class LdapSettingsReader {
   private static Optional<URI> url(String text, boolean startTls) {
     try {
       URI url = URI.create(text);
-      boolean plain = startTls || CompanySettings.LOOPBACK.contains(String.valueOf(url.getHost()));
+      boolean plain = startTls || IdentityProviderSettings.LOOPBACK.contains(String.valueOf(url.getHost()));
       return Optional.of(url)
           .filter(it ->
               it.getHost() != null
@@ -115,14 +115,14 @@ final class LdapSettingsReader {
     return text.equals("true");
   }
 
-  private Secrecy secrecy(URI url, boolean startTls) {
+  private LdapTlsMode secrecy(URI url, boolean startTls) {
     if (!url.getScheme().equals("ldaps")) {
-      return startTls ? Secrecy.START_TLS : Secrecy.NONE;
+      return startTls ? LdapTlsMode.START_TLS : LdapTlsMode.NONE;
     }
     if (startTls) {
       company.wrong("STARTTLS", "requires ldap://, because ldaps:// is already encrypted");
     }
-    return Secrecy.TLS;
+    return LdapTlsMode.TLS;
   }
 
   /** The launcher passes FAILOVER_LDAP_USERS on under its original name. */

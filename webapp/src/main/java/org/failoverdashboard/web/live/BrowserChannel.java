@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +26,9 @@ final class BrowserChannel {
   private static final int MOST_SECONDS = 60;
 
   private final Wire wire;
-  private final Visible visible;
+  private final VisibleClusters visibleClusters;
   private final Room room;
-  private final Message.Latest waiting;
+  private final SerializedPush.Latest waiting;
   private final Listener listener;
   private final AtomicInteger signals = new AtomicInteger();
   private volatile boolean inFlight;
@@ -40,15 +40,15 @@ final class BrowserChannel {
   private int secondsWithout;
 
   /** What is on its way; null when that tells what others have known for long. */
-  private volatile @Nullable Frame news;
+  private volatile @Nullable WebSocketFrame news;
 
   private volatile boolean closed;
 
   /** What it does not know yet, a snapshot mostly; what changed since waits behind it. */
-  private final Deque<Frame> unknown = new ArrayDeque<>();
+  private final Deque<WebSocketFrame> unknown = new ArrayDeque<>();
 
   /** Frames that hardly anything waits before: sent together, and the same to many. */
-  private final Deque<Frame> ready = new ArrayDeque<>();
+  private final Deque<WebSocketFrame> ready = new ArrayDeque<>();
 
   private Pace pace = Pace.KEEPS_UP;
 
@@ -63,27 +63,27 @@ final class BrowserChannel {
   /** Receives channel events; must not block. */
   interface Listener {
     /** Called after a frame with live changes was sent. */
-    void sent(Frame frame);
+    void sent(WebSocketFrame frame);
 
     /** Called when a browser that fell behind needs a snapshot. */
     void readsAgain(BrowserChannel channel);
   }
 
   /**
-   * @param visible what is offered is of these clusters alone
+   * @param visibleClusters what is offered is of these clusters alone
    */
-  BrowserChannel(Wire wire, Visible visible, Room room, Listener listener) {
+  BrowserChannel(Wire wire, VisibleClusters visibleClusters, Room room, Listener listener) {
     this.wire = wire;
-    this.visible = visible;
+    this.visibleClusters = visibleClusters;
     this.room = room;
-    this.waiting = new Message.Latest(room.messages());
+    this.waiting = new SerializedPush.Latest(room.messages());
     this.listener = listener;
   }
 
   /**
    * @param frames to be sent in this order
    */
-  void offer(List<Frame> frames) {
+  void offer(List<WebSocketFrame> frames) {
     synchronized (waiting) {
       take(frames);
     }
@@ -91,7 +91,7 @@ final class BrowserChannel {
   }
 
   /** Forgets what waits; these frames say all of it, or all that it has not seen. */
-  void restart(List<Frame> frames) {
+  void restart(List<WebSocketFrame> frames) {
     synchronized (waiting) {
       waiting.clear();
       ready.clear();
@@ -102,8 +102,8 @@ final class BrowserChannel {
     pump();
   }
 
-  Visible visible() {
-    return visible;
+  VisibleClusters visible() {
+    return visibleClusters;
   }
 
   boolean closed() {
@@ -129,7 +129,7 @@ final class BrowserChannel {
     wire.close(Wire.TRY_AGAIN_LATER, reason);
   }
 
-  private void take(List<Frame> frames) {
+  private void take(List<WebSocketFrame> frames) {
     if (pace != Pace.KEEPS_UP) {
       return;
     }
@@ -139,9 +139,9 @@ final class BrowserChannel {
       return;
     }
     boolean fits = true;
-    for (Frame frame = ready.poll(); frame != null; frame = ready.poll()) {
-      for (Message message : frame.messages()) {
-        fits &= waiting.put(message);
+    for (WebSocketFrame frame = ready.poll(); frame != null; frame = ready.poll()) {
+      for (SerializedPush serializedPush : frame.messages()) {
+        fits &= waiting.put(serializedPush);
       }
     }
     if (!fits) {
@@ -188,19 +188,19 @@ final class BrowserChannel {
   }
 
   /** What is unknown is sent to its end even when too much changed meanwhile: it is a whole. */
-  private @Nullable Frame next() {
+  private @Nullable WebSocketFrame next() {
     synchronized (waiting) {
-      Frame part = unknown.poll();
+      WebSocketFrame part = unknown.poll();
       news = part == null ? takeNews() : null;
       return part == null ? news : part;
     }
   }
 
-  private @Nullable Frame takeNews() {
+  private @Nullable WebSocketFrame takeNews() {
     if (!ready.isEmpty()) {
-      return Frame.takeTogether(ready);
+      return WebSocketFrame.takeTogether(ready);
     }
-    return waiting.size() == 0 ? null : Frame.forOne(waiting.takeSome());
+    return waiting.size() == 0 ? null : WebSocketFrame.forOne(waiting.takeSome());
   }
 
   private void finished(@Nullable Throwable failure) {
@@ -208,7 +208,7 @@ final class BrowserChannel {
       close("too slow");
       return;
     }
-    Frame told = news;
+    WebSocketFrame told = news;
     news = null;
     if (told != null) {
       listener.sent(told);
@@ -230,7 +230,7 @@ final class BrowserChannel {
      * @param done called once, on any thread, perhaps before this returns; with the failure, or
      *     null
      */
-    void send(Supplier<@Nullable Frame> next, Consumer<@Nullable Throwable> done);
+    void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done);
 
     void close(int code, String reason);
   }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.failoverdashboard.web.access.LiveSessions;
+import org.failoverdashboard.web.access.WebSocketAuthorizer;
 import org.failoverdashboard.web.live.BrowserChannel.Wire;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The WebSocket endpoint {@code /ws/v1/live}, which sends a snapshot and then every change. A
  * client resumes with {@code ?epoch=&since=}. The handshake is authenticated and origin-checked,
- * and permissions are rechecked while connected. The subprotocol {@value Frame#PACKED_PROTOCOL}
+ * and permissions are rechecked while connected. The subprotocol {@value WebSocketFrame#PACKED_PROTOCOL}
  * enables deflated binary frames.
  *
  * <p>A client that sends anything is disconnected. Partial-message handlers are used because the
@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 public class LiveEndpoint extends Endpoint {
   private static final System.Logger LOG = System.getLogger(LiveEndpoint.class.getName());
 
-  @Inject private LiveHub hub;
-  @Inject private LiveSessions sessions;
+  @Inject private LiveEventQueue hub;
+  @Inject private WebSocketAuthorizer sessions;
   private @Nullable BrowserChannel channel;
 
   @Override
@@ -41,24 +41,24 @@ public class LiveEndpoint extends Endpoint {
     refuseWords(session);
     sessions
         .admit(session)
-        .ifPresent(visible ->
+        .ifPresent(visibleClusters ->
             channel =
                 hub.join(
-                    new SessionWire(session), visible, seen(session.getRequestParameterMap())));
+                    new SessionWire(session), visibleClusters, seen(session.getRequestParameterMap())));
   }
 
   /** A part with something in it is refused before it is read; the handlers get empty ones. */
   private void refuseWords(Session session) {
     session.setMaxTextMessageBufferSize(0);
     session.setMaxBinaryMessageBufferSize(0);
-    session.addMessageHandler(String.class, (String _, boolean _) -> sessions.spoke(session));
+    session.addMessageHandler(String.class, (String _, boolean _) -> sessions.rejectMessage(session));
     session.addMessageHandler(
-        ByteBuffer.class, (ByteBuffer _, boolean _) -> sessions.spoke(session));
+        ByteBuffer.class, (ByteBuffer _, boolean _) -> sessions.rejectMessage(session));
   }
 
   @Override
   public void onClose(Session session, CloseReason reason) {
-    sessions.left(session);
+    sessions.remove(session);
     if (channel != null) {
       hub.leave(channel);
     }
@@ -98,11 +98,11 @@ public class LiveEndpoint extends Endpoint {
     SessionWire(Session session) {
       this.session = session;
       this.remote = session.getBasicRemote();
-      this.unpacks = session.getNegotiatedSubprotocol().equals(Frame.PACKED_PROTOCOL);
+      this.unpacks = session.getNegotiatedSubprotocol().equals(WebSocketFrame.PACKED_PROTOCOL);
     }
 
     @Override
-    public void send(Supplier<@Nullable Frame> next, Consumer<@Nullable Throwable> done) {
+    public void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done) {
       Thread.ofVirtual().name("push").start(() -> done.accept(write(next)));
     }
 
@@ -110,9 +110,9 @@ public class LiveEndpoint extends Endpoint {
      * Returns any failure instead of throwing, so that the channel always completes; null on
      * success.
      */
-    private @Nullable Throwable write(Supplier<@Nullable Frame> next) {
+    private @Nullable Throwable write(Supplier<@Nullable WebSocketFrame> next) {
       try {
-        Frame frame = next.get();
+        WebSocketFrame frame = next.get();
         if (frame != null) {
           write(frame);
         }
@@ -122,7 +122,7 @@ public class LiveEndpoint extends Endpoint {
       }
     }
 
-    private void write(Frame frame) throws IOException {
+    private void write(WebSocketFrame frame) throws IOException {
       Optional<ByteBuffer> packed = unpacks ? frame.packed() : Optional.empty();
       if (packed.isPresent()) {
         remote.sendBinary(packed.get());

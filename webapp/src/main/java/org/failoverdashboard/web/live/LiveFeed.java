@@ -11,22 +11,22 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.web.live.Message.Audience;
-import org.failoverdashboard.web.live.Pacer.NumbersBudget;
-import org.failoverdashboard.web.live.Pacer.Rhythm;
-import org.failoverdashboard.web.live.Push.NodeNumbers;
-import org.failoverdashboard.web.live.Push.ObserverHead;
+import org.failoverdashboard.web.live.SerializedPush.Audience;
+import org.failoverdashboard.web.live.UpdateThrottle.MetricsBandwidthBudget;
+import org.failoverdashboard.web.live.UpdateThrottle.BatchTimer;
+import org.failoverdashboard.web.live.PushMessage.NodeNumbers;
+import org.failoverdashboard.web.live.PushMessage.ObserverHead;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
-import org.failoverdashboard.web.live.status.Picture;
-import org.failoverdashboard.web.live.status.Picture.Degraded;
-import org.failoverdashboard.web.live.status.Pictures;
+import org.failoverdashboard.web.live.status.DashboardState;
+import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+import org.failoverdashboard.web.live.status.DashboardStateService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,22 +48,22 @@ final class LiveFeed {
   private static final Duration LONGEST_SESSION = Duration.ofHours(1);
 
   private final String run;
-  private final Message.Writer writer;
-  private final Arrivals arrivals;
+  private final SerializedPush.Writer writer;
+  private final BrowserCatchUp browserCatchUp;
   private final Time time;
 
   /** Each with the moment in which it joined, by the monotonic clock. */
   private final Map<BrowserChannel, Long> channels = new LinkedHashMap<>();
 
   /** What those see who do not see everything; a round is put together for each of them. */
-  private final Set<Visible> partial = new HashSet<>();
+  private final Set<VisibleClusters> partial = new HashSet<>();
 
-  private final Message.Latest backlog = new Message.Latest(BACKLOG);
-  private final List<Message> outgoing = new ArrayList<>();
-  private final Pacer pacer = new Pacer(PAUSE);
-  private final Rhythm rhythm = new Rhythm();
-  private final NumbersBudget budget = new NumbersBudget();
-  private final ToldObservers told = new ToldObservers();
+  private final SerializedPush.Latest backlog = new SerializedPush.Latest(BACKLOG);
+  private final List<SerializedPush> outgoing = new ArrayList<>();
+  private final UpdateThrottle updateThrottle = new UpdateThrottle(PAUSE);
+  private final BatchTimer batchTimer = new BatchTimer();
+  private final MetricsBandwidthBudget budget = new MetricsBandwidthBudget();
+  private final SentInstanceStates told = new SentInstanceStates();
   private final Map<ClusterId, ClusterStatus.Ready> readiness = new HashMap<>();
   private List<Degraded> degraded = List.of();
   private long seq;
@@ -78,20 +78,20 @@ final class LiveFeed {
    * @param epoch names this run of this instance
    * @param picture all that is visible, now; answered from memory
    */
-  LiveFeed(String epoch, Function<Visible, Picture> picture, ObjectMapper json, Time time) {
+  LiveFeed(String epoch, Function<VisibleClusters, DashboardState> picture, ObjectMapper json, Time time) {
     this.run = epoch;
     this.epoch = epoch;
-    this.writer = new Message.Writer(json, time);
-    this.arrivals = new Arrivals(backlog, new Snapshots(picture, writer), writer);
+    this.writer = new SerializedPush.Writer(json, time);
+    this.browserCatchUp = new BrowserCatchUp(backlog, new DashboardSnapshotCache(picture, writer), writer);
     this.time = time;
   }
 
   void accept(Change change) {
     switch (change) {
-      case Change.ViewChanged(var due) -> pacer.changed(due);
+      case Change.ViewChanged(var due) -> updateThrottle.changed(due);
       case Change.ReadinessMoved(var due, var found) -> {
         if (!found.equals(readiness.put(due.view().id(), found))) {
-          pacer.again(due);
+          updateThrottle.again(due);
         }
       }
       case Change.IncidentMoved(var incident, long since) ->
@@ -99,22 +99,22 @@ final class LiveFeed {
               "incident:" + incident.id(),
               Audience.of(incident.cluster()),
               since,
-              (n, at) -> new Push.OfIncident(n, at, incident));
+              (n, at) -> new PushMessage.OfIncident(n, at, incident));
       case Change.Happened(var event, long since) ->
-          send(place(), ofEvent(event), since, (n, at) -> new Push.OfEvent(n, at, event));
+          send(place(), ofEvent(event), since, (n, at) -> new PushMessage.OfEvent(n, at, event));
       case Change.InventoryMoved() -> restart();
       case Change.ObserversMoved(var all, long since) -> observersMoved(all, since);
       case Change.SightMoved(String observer, var sight, long since) ->
           sightMoved(observer, sight, since);
       case Change.Tick(var parts) -> tick(parts);
-      case Change.Joined(BrowserChannel channel, Change.Seen seen) -> arrivals.add(channel, seen);
+      case Change.Joined(BrowserChannel channel, Change.Seen seen) -> browserCatchUp.add(channel, seen);
       case Change.Left(BrowserChannel channel) -> {
         channels.remove(channel);
-        arrivals.remove(channel);
+        browserCatchUp.remove(channel);
       }
       case Change.ReadsAgain(BrowserChannel channel) -> {
         if (channels.containsKey(channel)) {
-          arrivals.add(channel, null);
+          browserCatchUp.add(channel, null);
         }
       }
     }
@@ -123,28 +123,28 @@ final class LiveFeed {
   /** Sends the pending changes and snapshots that are due. */
   void flush() {
     long now = time.nanoTime();
-    if (!outgoing.isEmpty() || pacer.nextDue(now).equals(OptionalLong.of(0))) {
-      rhythm.waits(now, channels.size());
+    if (!outgoing.isEmpty() || updateThrottle.nextDue(now).equals(OptionalLong.of(0))) {
+      batchTimer.waits(now, channels.size());
     }
-    if (rhythm.remaining(now) > 0) {
+    if (batchTimer.remaining(now) > 0) {
       return;
     }
-    pacer.due(now).forEach(this::sendCluster);
+    updateThrottle.due(now).forEach(this::sendCluster);
     if (!outgoing.isEmpty() || numbersRemaining(now).equals(OptionalLong.of(0))) {
       addNumbers(now);
     }
     sendRound();
-    arrivals.welcome(new Arrivals.Now(epoch, seq), channel -> admitted(channel, now));
+    browserCatchUp.sendMissed(new BrowserCatchUp.Now(epoch, seq), channel -> admitted(channel, now));
   }
 
   /** In how many nanoseconds {@link #flush} has something to do; empty when nothing waits. */
   OptionalLong nextFlush() {
     long now = time.nanoTime();
     OptionalLong due =
-        outgoing.isEmpty() && arrivals.isEmpty()
-            ? sooner(pacer.nextDue(now), now)
+        outgoing.isEmpty() && browserCatchUp.isEmpty()
+            ? sooner(updateThrottle.nextDue(now), now)
             : OptionalLong.of(0);
-    return due.isEmpty() ? due : OptionalLong.of(Math.max(rhythm.remaining(now), due.getAsLong()));
+    return due.isEmpty() ? due : OptionalLong.of(Math.max(batchTimer.remaining(now), due.getAsLong()));
   }
 
   private OptionalLong sooner(OptionalLong views, long now) {
@@ -156,7 +156,7 @@ final class LiveFeed {
 
   /** In how many nanoseconds numbers are worth a round of their own; empty when none wait. */
   private OptionalLong numbersRemaining(long now) {
-    return pacer.numbersWait()
+    return updateThrottle.numbersWait()
         ? OptionalLong.of(budget.remaining(now, channels.size()))
         : OptionalLong.empty();
   }
@@ -167,15 +167,15 @@ final class LiveFeed {
 
   /** Reuses keys, so that only as many events are kept as a page shows. */
   private String place() {
-    return "event:" + happened++ % Pictures.EVENTS;
+    return "event:" + happened++ % DashboardStateService.EVENTS;
   }
 
   private void restart() {
     sendRound();
     seq++;
-    pacer.clear();
+    updateThrottle.clear();
     epoch = run + "." + ++restarts;
-    channels.keySet().forEach(channel -> arrivals.add(channel, null));
+    channels.keySet().forEach(channel -> browserCatchUp.add(channel, null));
   }
 
   private void tick(List<Degraded> parts) {
@@ -191,14 +191,14 @@ final class LiveFeed {
     channels.keySet().forEach(this::remember);
     if (!parts.equals(degraded)) {
       degraded = parts;
-      send("degraded", Audience.EVERYBODY, now, (n, at) -> new Push.OfDegraded(n, at, parts));
+      send("degraded", Audience.EVERYBODY, now, (n, at) -> new PushMessage.OfDegraded(n, at, parts));
       return;
     }
-    if (outgoing.isEmpty() && !rhythm.sentSince(now - LATELY.toNanos())) {
-      outgoing.add(write("pulse", Push.Pulse::new));
+    if (outgoing.isEmpty() && !batchTimer.sentSince(now - LATELY.toNanos())) {
+      outgoing.add(write("pulse", PushMessage.Pulse::new));
     } else if (!partial.isEmpty()) {
       // What was sent may have been of clusters that they do not see.
-      outgoing.add(write("pulse", Push.Pulse::new).to(Audience.WHO_SEES_A_PART));
+      outgoing.add(write("pulse", PushMessage.Pulse::new).to(Audience.WHO_SEES_A_PART));
     }
   }
 
@@ -224,20 +224,20 @@ final class LiveFeed {
           "observers",
           Audience.EVERYBODY,
           sinceNanos,
-          (n, at) -> new Push.OfObservers(n, at, heads));
+          (n, at) -> new PushMessage.OfObservers(n, at, heads));
     }
     for (ObserverStatus observer : all) {
       observer.sees().forEach(sight -> sightMoved(observer.name(), sight, sinceNanos));
     }
   }
 
-  private void sendCluster(Pacer.Due due) {
+  private void sendCluster(UpdateThrottle.Due due) {
     ClusterStatus cluster = ClusterStatus.of(due.view(), readiness.get(due.view().id()));
     send(
         "cluster:" + cluster.id(),
         Audience.of(cluster.name()),
         due.sinceNanos(),
-        (n, _) -> new Push.OfCluster(n, due.at(), cluster));
+        (n, _) -> new PushMessage.OfCluster(n, due.at(), cluster));
   }
 
   private void sightMoved(String observer, Sees sight, long sinceNanos) {
@@ -248,69 +248,69 @@ final class LiveFeed {
         "sees:" + observer + ":" + sight.cluster(),
         Audience.of(sight.cluster()),
         sinceNanos,
-        (n, at) -> new Push.OfSight(n, at, observer, sight));
+        (n, at) -> new PushMessage.OfSight(n, at, observer, sight));
   }
 
   /** With the next round. */
   private void send(
-      String key, Audience audience, long sinceNanos, Message.Writer.Numbered numbered) {
+      String key, Audience audience, long sinceNanos, SerializedPush.Writer.Numbered numbered) {
     seq++;
-    Message message = writer.write(key, seq, sinceNanos, numbered).to(audience);
-    backlog.put(message);
-    outgoing.add(message);
+    SerializedPush serializedPush = writer.write(key, seq, sinceNanos, numbered).to(audience);
+    backlog.put(serializedPush);
+    outgoing.add(serializedPush);
   }
 
   private void sendRound() {
     if (outgoing.isEmpty()) {
       return;
     }
-    Map<Visible, List<Frame>> rounds = new HashMap<>();
-    rounds.put(Visible.EVERYTHING, round(Visible.EVERYTHING));
+    Map<VisibleClusters, List<WebSocketFrame>> rounds = new HashMap<>();
+    rounds.put(VisibleClusters.EVERYTHING, round(VisibleClusters.EVERYTHING));
     partial.forEach(part -> rounds.put(part, round(part)));
     outgoing.clear();
     long began = time.nanoTime();
     channels
         .keySet()
         .forEach(channel -> channel.offer(rounds.getOrDefault(channel.visible(), List.of())));
-    rhythm.sent(began, time.nanoTime());
+    batchTimer.sent(began, time.nanoTime());
   }
 
-  private List<Frame> round(Visible visible) {
-    return Frame.split(
-        outgoing.stream().filter(message -> message.audience().includes(visible)).toList());
+  private List<WebSocketFrame> round(VisibleClusters visibleClusters) {
+    return WebSocketFrame.split(
+        outgoing.stream().filter(serializedPush -> serializedPush.audience().includes(visibleClusters)).toList());
   }
 
   private void addNumbers(long now) {
-    if (!pacer.numbersWait() || !budget.allows(now)) {
+    if (!updateThrottle.numbersWait() || !budget.allows(now)) {
       return;
     }
-    List<Pacer.Due> due = pacer.numbers(budget.most(now, channels.size()));
+    List<UpdateThrottle.Due> due = updateThrottle.numbers(budget.most(now, channels.size()));
     budget.sent(now);
     // Metrics are not kept for later connections.
     if (channels.isEmpty()) {
       return;
     }
     List<ClusterStatus> told = due.stream().map(one -> ClusterStatus.of(one.view(), null)).toList();
-    outgoing.add(numbers(told, Visible.EVERYTHING));
+    outgoing.add(numbers(told, VisibleClusters.EVERYTHING));
     partial.forEach(part -> outgoing.add(numbers(told, part)));
   }
 
-  private Message numbers(List<ClusterStatus> told, Visible visible) {
+  private SerializedPush numbers(List<ClusterStatus> told, VisibleClusters visibleClusters) {
     List<NodeNumbers> numbers =
         told.stream()
-            .filter(cluster -> visible.sees(cluster.name()))
+            .filter(cluster -> visibleClusters.sees(cluster.name()))
             .flatMap(cluster -> cluster.nodes().stream())
             .map(NodeNumbers::of)
             .toList();
-    return write(NUMBERS, (n, at) -> new Push.OfNumbers(n, at, numbers)).to(Audience.just(visible));
+    return write(NUMBERS, (n, at) -> new PushMessage.OfNumbers(n, at, numbers)).to(Audience.just(visibleClusters));
   }
 
-  private Message write(String key, Message.Writer.Numbered numbered) {
+  private SerializedPush write(String key, SerializedPush.Writer.Numbered numbered) {
     return writer.write(key, seq, time.nanoTime(), numbered);
   }
 
   /** Remembers the instance states already sent, so that only changes are sent again. */
-  private static final class ToldObservers {
+  private static final class SentInstanceStates {
     private List<ObserverHead> heads = List.of();
     private final Map<String, Map<String, Sees>> seen = new HashMap<>();
 
@@ -335,14 +335,14 @@ final class LiveFeed {
 
   /** An input event of the feed. */
   sealed interface Change {
-    record ViewChanged(Pacer.Due due) implements Change {}
+    record ViewChanged(UpdateThrottle.Due due) implements Change {}
 
     /**
      * A cluster's readiness changed.
      *
      * @param due the view read after the change; a newer one may already have been sent
      */
-    record ReadinessMoved(Pacer.Due due, ClusterStatus.Ready readiness) implements Change {}
+    record ReadinessMoved(UpdateThrottle.Due due, ClusterStatus.Ready readiness) implements Change {}
 
     record IncidentMoved(Incident incident, long sinceNanos) implements Change {}
 

@@ -16,9 +16,9 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
@@ -40,23 +40,23 @@ class ClusterMetrics {
   private static final Double UNKNOWN = Double.NaN;
   private static final List<String> ROLES = List.of("primary", "standby");
 
-  @Inject private ScopedRegistries registries;
+  @Inject private ScopedMetricRegistries registries;
   @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
-  @Inject private ClusterWatches watches;
-  @Inject private MoveService moving;
+  @Inject private MonitoringService watches;
+  @Inject private RegionMoveService moving;
   @Inject private Time time;
 
-  private final Map<String, Told> told = new ConcurrentHashMap<>();
+  private final Map<String, GaugeSource> sources = new ConcurrentHashMap<>();
 
   /** The regions that have a gauge. */
   private final Set<String> regions = ConcurrentHashMap.newKeySet();
 
   /** What the gauges of a cluster read: its newest view. */
-  static final class Told {
+  static final class GaugeSource {
     private volatile ClusterView view;
 
-    Told(ClusterView view) {
+    GaugeSource(ClusterView view) {
       this.view = view;
     }
 
@@ -82,14 +82,14 @@ class ClusterMetrics {
 
   void changed(@Observes ClusterViewChanged changed) {
     ClusterView view = changed.view();
-    told.compute(
+    sources.compute(
         view.name(),
         (_, before) -> {
           if (before != null && before.covers(view)) {
             before.view = view;
             return before;
           }
-          Told fresh = new Told(view);
+          GaugeSource fresh = new GaugeSource(view);
           MetricRegistry registry = emptied(view.name());
           ofCluster(registry, fresh);
           view.nodes().forEach(node -> ofNode(registry, fresh, node));
@@ -101,7 +101,7 @@ class ClusterMetrics {
   void changed(@Observes InventoryChanged changed) {
     Set<String> names =
         inventory.clusters().stream().map(Cluster::name).collect(Collectors.toUnmodifiableSet());
-    told.keySet().stream().filter(name -> !names.contains(name)).forEach(this::forget);
+    sources.keySet().stream().filter(name -> !names.contains(name)).forEach(this::forget);
   }
 
   /** Of a region in which no server stands any more it goes on to say 0. */
@@ -119,7 +119,7 @@ class ClusterMetrics {
   }
 
   private void forget(String cluster) {
-    told.computeIfPresent(
+    sources.computeIfPresent(
         cluster,
         (_, _) -> {
           emptied(cluster);
@@ -133,7 +133,7 @@ class ClusterMetrics {
     return registry;
   }
 
-  private void ofCluster(MetricRegistry registry, Told cluster) {
+  private void ofCluster(MetricRegistry registry, GaugeSource cluster) {
     Tag name = new Tag("cluster", cluster.view.name());
     for (Diagnosis.Kind kind : Diagnosis.Kind.values()) {
       gauge(
@@ -150,7 +150,7 @@ class ClusterMetrics {
         "failover_cluster_ready",
         "1 if the cluster is ready for automatic failover, otherwise 0",
         cluster,
-        it -> readying.of(it.view.id()).map(ClusterMetrics::ready).orElse(UNKNOWN),
+        it -> readying.latest(it.view.id()).map(ClusterMetrics::ready).orElse(UNKNOWN),
         name);
     gauge(
         registry,
@@ -177,10 +177,10 @@ class ClusterMetrics {
 
   /** A node that is stopped for maintenance counts as neither up nor down. */
   private static boolean isSwitchedOff(NodeView node) {
-    return node.state() == NodeState.MAINTENANCE && node.silent();
+    return node.state() == NodeState.MAINTENANCE && node.unresponsive();
   }
 
-  static void ofNode(MetricRegistry registry, Told cluster, NodeView node) {
+  static void ofNode(MetricRegistry registry, GaugeSource cluster, NodeView node) {
     Tag[] tags = {
       new Tag("cluster", cluster.view.name()),
       new Tag("node", node.name()),
@@ -192,7 +192,7 @@ class ClusterMetrics {
           "failover_node_up",
           "1 if the server responds, otherwise 0",
           cluster,
-          it -> it.of(node.id(), now -> truth(!now.silent() && now.state() != NodeState.UNKNOWN)),
+          it -> it.of(node.id(), now -> truth(!now.unresponsive() && now.state() != NodeState.UNKNOWN)),
           tags);
     }
     for (String role : ROLES) {
@@ -234,8 +234,8 @@ class ClusterMetrics {
       MetricRegistry registry,
       String name,
       String help,
-      Told cluster,
-      Function<Told, Double> value,
+      GaugeSource cluster,
+      Function<GaugeSource, Double> value,
       Tag... tags) {
     registry.gauge(
         Metadata.builder().withName(name).withDescription(help).build(), cluster, value, tags);

@@ -15,10 +15,10 @@ import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -27,11 +27,11 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 @ApplicationScoped
 public class FleetMetrics {
   @Inject private MetricRegistry registry;
-  @Inject private LiveState live;
+  @Inject private LiveClusterViews live;
   @Inject private ReadinessService readying;
   @Inject private ControlDatabase database;
   @Inject private RedisHealth redis;
-  @Inject private Incidents incidents;
+  @Inject private IncidentService incidentService;
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
     for (NodeState state : NodeState.values()) {
@@ -49,7 +49,7 @@ public class FleetMetrics {
       registry.gauge(
           metadata(
               "failover_incidents_open", "Open incidents; a blocked incident needs an operator"),
-          incidents,
+          incidentService,
           it -> it.running().stream().filter(incident -> incident.state() == state).count(),
           new Tag("state", state.name().toLowerCase(Locale.ROOT)));
     }
@@ -103,7 +103,7 @@ public class FleetMetrics {
   }
 
   private void gauge(
-      String name, String help, String tag, Enum<?> value, ToDoubleFunction<LiveState> count) {
+      String name, String help, String tag, Enum<?> value, ToDoubleFunction<LiveClusterViews> count) {
     registry.gauge(
         metadata(name, help),
         live,
@@ -111,14 +111,14 @@ public class FleetMetrics {
         new Tag(tag, value.name().toLowerCase(Locale.ROOT)));
   }
 
-  private static double nodes(LiveState live, NodeState state) {
+  private static double nodes(LiveClusterViews live, NodeState state) {
     return live.clusters().stream()
         .flatMap(cluster -> cluster.nodes().stream())
         .filter(node -> node.state() == state)
         .count();
   }
 
-  private static double clusters(LiveState live, Diagnosis.Kind kind) {
+  private static double clusters(LiveClusterViews live, Diagnosis.Kind kind) {
     return live.clusters().stream().filter(view -> view.diagnosis().kind() == kind).count();
   }
 }

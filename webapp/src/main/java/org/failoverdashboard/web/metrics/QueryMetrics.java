@@ -7,21 +7,21 @@ import jakarta.inject.Inject;
 import java.util.function.ToDoubleFunction;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
-import org.failoverdashboard.regions.api.edits.QueryCounts;
+import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 
 /** Exports the hits, misses and size of the query cache. */
 @ApplicationScoped
 public class QueryMetrics {
   @Inject private MetricRegistry registry;
-  @Inject private QueryCounts counts;
+  @Inject private QueryCacheStats counts;
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
-    gauge("failover_query_cache_hits", "Queries served from the cache", QueryCounts::hits);
-    gauge("failover_query_cache_misses", "Queries that missed the cache", QueryCounts::misses);
-    gauge("failover_query_cache_entries", "Entries in the query cache", QueryCounts::entries);
+    gauge("failover_query_cache_hits", "Queries served from the cache", QueryCacheStats::hits);
+    gauge("failover_query_cache_misses", "Queries that missed the cache", QueryCacheStats::misses);
+    gauge("failover_query_cache_entries", "Entries in the query cache", QueryCacheStats::entries);
   }
 
-  private void gauge(String name, String help, ToDoubleFunction<QueryCounts> value) {
+  private void gauge(String name, String help, ToDoubleFunction<QueryCacheStats> value) {
     registry.gauge(
         Metadata.builder().withName(name).withDescription(help).build(),
         counts,

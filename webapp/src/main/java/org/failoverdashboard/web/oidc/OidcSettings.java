@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import org.failoverdashboard.access.api.RoleMap;
-import org.failoverdashboard.web.company.CompanySettings;
+import org.failoverdashboard.access.api.GroupRoleMapping;
+import org.failoverdashboard.web.company.IdentityProviderSettings;
 
 /**
  * The settings for OpenID Connect sign-in, read by {@link SettingsReader}.
@@ -30,7 +30,7 @@ record OidcSettings(
     List<String> scopes,
     String groups,
     String name,
-    RoleMap roles,
+    GroupRoleMapping roles,
     Optional<URI> own,
     Duration life,
     Optional<String> authorities) {
@@ -49,7 +49,7 @@ record OidcSettings(
     private static final String PREFIX = "FAILOVER_OIDC_";
 
     private final Function<String, Optional<String>> given;
-    private final CompanySettings company;
+    private final IdentityProviderSettings company;
 
     /**
      * The result of parsing.
@@ -65,7 +65,7 @@ record OidcSettings(
 
     private SettingsReader(Function<String, Optional<String>> given) {
       this.given = given;
-      company = new CompanySettings(PREFIX, given);
+      company = new IdentityProviderSettings(PREFIX, given);
     }
 
     /**
@@ -116,7 +116,7 @@ record OidcSettings(
           company.text("NAME_CLAIM").orElse("preferred_username"),
           company.roles(),
           own(),
-          company.life(),
+          company.sessionLifetime(),
           company.text("CA_FILE"));
     }
 
@@ -139,7 +139,7 @@ record OidcSettings(
         boolean secret =
             scheme.equals("https")
                 || (scheme.equals("http")
-                    && CompanySettings.LOOPBACK.contains(String.valueOf(host)));
+                    && IdentityProviderSettings.LOOPBACK.contains(String.valueOf(host)));
         return host != null && secret ? Optional.of(uri) : Optional.empty();
       } catch (IllegalArgumentException nonsense) {
         return Optional.empty();

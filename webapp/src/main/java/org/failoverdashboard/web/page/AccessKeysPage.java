@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyForm;
-import org.failoverdashboard.access.api.ApiKeys;
+import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.NewApiKey;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.Holders;
+import org.failoverdashboard.web.access.PermissionHolders;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the page that lists, creates, rotates and revokes API keys. */
@@ -24,11 +24,11 @@ public class AccessKeysPage {
   /** How long the old secret stays valid after a rotation. */
   private static final Duration OVERLAP = Duration.ofHours(1);
 
-  @Inject private ApiKeys keys;
+  @Inject private ApiKeyService keys;
   @Inject private Caller caller;
-  @Inject private Form form;
-  @Inject private Holders holders;
-  @Inject private Words words;
+  @Inject private SubmittedForm form;
+  @Inject private PermissionHolders holders;
+  @Inject private DisplayFormat displayFormat;
   private @Nullable NewApiKey made;
 
   public List<ApiKey> getKeys() {
@@ -50,7 +50,7 @@ public class AccessKeysPage {
 
   /** Formats the expiry time of a key. */
   public String ends(ApiKey key) {
-    return key.expiresAt().equals(ApiKey.NEVER) ? "never" : words.utc(key.expiresAt());
+    return key.expiresAt().equals(ApiKey.NEVER) ? "never" : displayFormat.utc(key.expiresAt());
   }
 
   /** Returns whether the new key is a wall display key. */
@@ -59,10 +59,10 @@ public class AccessKeysPage {
   }
 
   public void create() {
-    if (!form.names(holders)) {
+    if (!form.validateGrants(holders)) {
       return;
     }
-    form.tried(() ->
+    form.tryEdit(() ->
         made =
             keys.create(
                 form.read(ApiKeyForm.class, "name", "grants", "expires_in_days", "screen"),
@@ -70,11 +70,11 @@ public class AccessKeysPage {
   }
 
   public void rotate() {
-    form.tried(() -> made = keys.rotate(chosen(), OVERLAP, caller.actor()));
+    form.tryEdit(() -> made = keys.rotate(chosen(), OVERLAP, caller.actor()));
   }
 
   public void revoke() {
-    form.tried(() -> keys.revoke(chosen(), caller.actor()));
+    form.tryEdit(() -> keys.revoke(chosen(), caller.actor()));
   }
 
   private UUID chosen() {

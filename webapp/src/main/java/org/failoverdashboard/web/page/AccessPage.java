@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
-import org.failoverdashboard.access.api.People;
-import org.failoverdashboard.access.api.Person;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.web.access.Holders;
+import org.failoverdashboard.web.access.PermissionHolders;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the user list and the access review. */
 @Named
 @RequestScoped
 public class AccessPage {
-  /** Display labels by the name of the {@link Holders.Deed}. */
+  /** Display labels by the name of the {@link PermissionHolders.PermissionCategory}. */
   private static final SequencedMap<String, String> DEEDS = new LinkedHashMap<>();
 
   static {
@@ -33,14 +33,14 @@ public class AccessPage {
     DEEDS.put("audit", "Read the audit log");
   }
 
-  @Inject private People people;
-  @Inject private Words words;
-  @Inject private Holders holders;
+  @Inject private UserService userService;
+  @Inject private DisplayFormat displayFormat;
+  @Inject private PermissionHolders holders;
   @Inject private Inventory inventory;
   @Inject private Time time;
 
-  public List<Person> getPeople() {
-    return people.all();
+  public List<User> getPeople() {
+    return userService.all();
   }
 
   /** Returns the action selected for the access review, or an empty string. */
@@ -71,10 +71,10 @@ public class AccessPage {
   }
 
   /** Returns the users, keys and groups that can perform the selected action. */
-  public List<Holders.Holder> getHolders() {
-    return Stream.of(Holders.Deed.values())
-        .filter(deed -> deed.name().toLowerCase(Locale.ROOT).equals(getDeed()))
-        .flatMap(deed -> holders.who(deed, getWhere().isEmpty() ? null : getWhere()).stream())
+  public List<PermissionHolders.Holder> getHolders() {
+    return Stream.of(PermissionHolders.PermissionCategory.values())
+        .filter(permissionCategory -> permissionCategory.name().toLowerCase(Locale.ROOT).equals(getDeed()))
+        .flatMap(permissionCategory -> holders.find(permissionCategory, getWhere().isEmpty() ? null : getWhere()).stream())
         .toList();
   }
 
@@ -84,25 +84,25 @@ public class AccessPage {
   }
 
   /** Describes the status of a user's account. */
-  public String state(Person person) {
-    if (person.disabled()) {
+  public String state(User user) {
+    if (user.disabled()) {
       return "disabled";
     }
-    if (person.configured()) {
+    if (user.configured()) {
       return "defined in the configuration";
     }
-    if (person.provider() != null) {
-      return "managed by " + person.provider();
+    if (user.provider() != null) {
+      return "managed by " + user.provider();
     }
-    return person.mustChange() ? given(person.passwordEndsAt()) : "active";
+    return user.mustChange() ? temporaryPasswordStatus(user.passwordEndsAt()) : "active";
   }
 
-  private String given(@Nullable Instant ends) {
+  private String temporaryPasswordStatus(@Nullable Instant ends) {
     if (ends == null) {
       return "must change password";
     }
     return time.now().isBefore(ends)
-        ? "must change password by " + words.utc(ends)
+        ? "must change password by " + displayFormat.utc(ends)
         : "temporary password expired: set a new one";
   }
 }

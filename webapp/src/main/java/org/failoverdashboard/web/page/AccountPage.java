@@ -10,13 +10,13 @@ import java.util.Objects;
 import java.util.UUID;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
-import org.failoverdashboard.access.api.OwnSessions;
-import org.failoverdashboard.access.api.People;
-import org.failoverdashboard.access.api.Person;
+import org.failoverdashboard.access.api.OwnSessionService;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.OwnPassword;
-import org.failoverdashboard.web.security.SessionEnd;
+import org.failoverdashboard.web.access.PasswordChangeService;
+import org.failoverdashboard.web.security.SessionEndReason;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the account page, where users change their password and revoke sessions. */
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 public class AccountPage {
   private static final String SIGN_IN = "/login.xhtml?";
   private static final String HERE = "/account";
-  private static final int MOST = 100;
+  private static final int MAX_SESSIONS = 100;
 
-  @Inject private People people;
+  @Inject private UserService userService;
   @Inject private Caller caller;
-  @Inject private OwnPassword password;
-  @Inject private Form form;
-  @Inject private OwnSessions own;
-  @Inject private Words words;
+  @Inject private PasswordChangeService password;
+  @Inject private SubmittedForm form;
+  @Inject private OwnSessionService own;
+  @Inject private DisplayFormat displayFormat;
   private @Nullable List<OwnSession> sessions;
 
   /** Returns whether the current password is temporary. */
@@ -42,23 +42,23 @@ public class AccountPage {
 
   /** Returns whether the password is set in the configuration. */
   public boolean isConfigured() {
-    return people.find(caller.getName()).map(Person::configured).orElse(false);
+    return userService.find(caller.getName()).map(User::configured).orElse(false);
   }
 
   /** Returns the caller's identity provider, or an empty string for a local user. */
   public String getProvider() {
-    return people.find(caller.getName()).map(Person::provider).orElse("");
+    return userService.find(caller.getName()).map(User::provider).orElse("");
   }
 
   public void changePassword() {
     String again = secret("again");
     if (!again.equals(secret("password"))) {
-      form.say("again", "does not match the new password");
+      form.addError("again", "does not match the new password");
       return;
     }
     done(
         () -> password.change(secret("old_password"), secret("password")),
-        SessionEnd.PASSWORD_CHANGED);
+        SessionEndReason.PASSWORD_CHANGED);
   }
 
   /** Returns the 100 newest active sessions. */
@@ -76,7 +76,7 @@ public class AccountPage {
    */
   private List<OwnSession> readSessions() {
     try {
-      return own.of(caller.human(), null, MOST);
+      return own.listActive(caller.requireUser(), null, MAX_SESSIONS);
     } catch (ControlDatabaseException away) {
       return List.of();
     }
@@ -97,18 +97,18 @@ public class AccountPage {
         .formatted(
             Objects.requireNonNullElse(session.browser(), "unknown"),
             Objects.requireNonNullElse(session.address(), "unknown"),
-            words.utc(session.begunAt()),
+            displayFormat.utc(session.begunAt()),
             session.current() ? " (current)" : "");
   }
 
   public void endSession() {
     UUID chosen = chosen();
     if (chosen == null) {
-      form.say("session", "choose one");
+      form.addError("session", "choose one");
       return;
     }
-    if (form.tried(() -> own.end(caller.human(), chosen))) {
-      InventoryPage.go(HERE);
+    if (form.tryEdit(() -> own.end(caller.requireUser(), chosen))) {
+      InventoryPage.redirect(HERE);
     }
   }
 
@@ -121,15 +121,15 @@ public class AccountPage {
   }
 
   public void signOutEverywhere() {
-    done(() -> people.signOutEverywhere(caller.person(), caller.actor()), SessionEnd.EVERYWHERE);
+    done(() -> userService.signOutEverywhere(caller.username(), caller.actor()), SessionEndReason.EVERYWHERE);
   }
 
   /**
    * Applies an edit that revokes all sessions of the caller, then redirects to the sign-in page.
    */
-  private void done(Runnable edit, SessionEnd why) {
-    if (form.tried(edit)) {
-      InventoryPage.go(SIGN_IN + why.query());
+  private void done(Runnable edit, SessionEndReason why) {
+    if (form.tryEdit(edit)) {
+      InventoryPage.redirect(SIGN_IN + why.query());
     }
   }
 

@@ -12,13 +12,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Channel;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Channels;
-import org.failoverdashboard.alerting.api.Channels.Hearer;
-import org.failoverdashboard.alerting.api.Route;
-import org.failoverdashboard.alerting.api.Scope;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
+import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
@@ -30,18 +30,18 @@ import org.jspecify.annotations.Nullable;
 @RequestScoped
 public class AlertsPage {
   /** Default channel name. */
-  private static final String ONLY = "alerts";
+  private static final String DEFAULT_CHANNEL_NAME = "alerts";
 
-  @Inject private Channels channels;
+  @Inject private ChannelService channelService;
   @Inject private Caller caller;
-  @Inject private Form form;
-  private Channels.@Nullable Tried tried;
+  @Inject private SubmittedForm form;
+  private ChannelService.@Nullable ChannelTestResult channelTestResult;
   private @Nullable String hearers;
 
   /** Returns no channels while the control database is unavailable. A banner reports the outage. */
-  public List<Channel> getChannels() {
+  public List<NotificationChannel> getChannels() {
     try {
-      return channels.all();
+      return channelService.all();
     } catch (ControlDatabaseException away) {
       return List.of();
     }
@@ -67,19 +67,19 @@ public class AlertsPage {
   /** Describes the routes in order. Empty while the control database is unavailable. */
   public List<String> getRoutes() {
     try {
-      return channels.routes().stream().map(AlertsPage::told).toList();
+      return channelService.routes().stream().map(AlertsPage::describe).toList();
     } catch (ControlDatabaseException away) {
       return List.of();
     }
   }
 
-  private static String told(Route route) {
-    Scope matching = Objects.requireNonNullElse(route.matching(), Scope.ALL);
+  private static String describe(AlertRoute route) {
+    AlertScope matching = Objects.requireNonNullElse(route.matching(), AlertScope.ALL);
     List<String> words = new ArrayList<>();
     words.add(
         "%s: %s"
             .formatted(
-                matching.equals(Scope.ALL) ? "All alerts" : "Alerts" + narrowed(matching),
+                matching.equals(AlertScope.ALL) ? "All alerts" : "Alerts" + narrowed(matching),
                 route.channels().isEmpty() ? "no channel" : String.join(", ", route.channels())));
     if (route.escalateMinutes() != null) {
       words.add(
@@ -95,7 +95,7 @@ public class AlertsPage {
     return String.join("; ", words);
   }
 
-  private static String narrowed(Scope matching) {
+  private static String narrowed(AlertScope matching) {
     return Stream.of(
             named(" with severity ", matching.severities()),
             named(" of kind ", matching.kinds()),
@@ -130,10 +130,10 @@ public class AlertsPage {
 
   /** Inserts a route at the given position, or appends it. */
   public void addRoute() {
-    form.tried(() -> {
-      Route said =
+    form.tryEdit(() -> {
+      AlertRoute said =
           form.read(
-              Route.class,
+              AlertRoute.class,
               "channels",
               "go_on",
               "repeat_minutes",
@@ -142,29 +142,29 @@ public class AlertsPage {
       if (said.channels().isEmpty()) {
         throw new InvalidInputException("channels", "must name at least one channel");
       }
-      Scope matching = form.read(Scope.class, "severities", "kinds", "clusters", "regions", "tags");
-      Route route =
-          new Route(
-              matching.equals(Scope.ALL) ? null : matching,
+      AlertScope matching = form.read(AlertScope.class, "severities", "kinds", "clusters", "regions", "tags");
+      AlertRoute route =
+          new AlertRoute(
+              matching.equals(AlertScope.ALL) ? null : matching,
               said.channels(),
               said.goOn(),
               said.repeatMinutes(),
               said.escalateMinutes(),
               said.escalateTo());
-      List<@Nullable Route> all = new ArrayList<>(channels.routes());
+      List<@Nullable AlertRoute> all = new ArrayList<>(channelService.routes());
       all.add(place("before", all.size() + 1) - 1, route);
-      channels.route(all, caller.actor());
+      channelService.replaceRoutes(all, caller.actor());
     });
   }
 
   public void deleteRoute() {
-    form.tried(() -> {
-      List<@Nullable Route> all = new ArrayList<>(channels.routes());
+    form.tryEdit(() -> {
+      List<@Nullable AlertRoute> all = new ArrayList<>(channelService.routes());
       if (all.isEmpty() || form.text("route") == null) {
         throw new InvalidInputException("route", "choose one");
       }
       all.remove(place("route", all.size()) - 1);
-      channels.route(all, caller.actor());
+      channelService.replaceRoutes(all, caller.actor());
     });
   }
 
@@ -182,8 +182,8 @@ public class AlertsPage {
   }
 
   /** Returns the result of the test notification sent by this request. */
-  public Channels.@Nullable Tried getTried() {
-    return tried;
+  public ChannelService.@Nullable ChannelTestResult getTried() {
+    return channelTestResult;
   }
 
   /** Returns the result of the routing preview as a sentence. */
@@ -192,29 +192,29 @@ public class AlertsPage {
   }
 
   public void preview() {
-    form.tried(() -> {
+    form.tryEdit(() -> {
       String kind = form.text("kind");
-      List<Hearer> all = channels.hearers(kind, form.text("cluster"));
+      List<AlertRecipient> all = channelService.recipients(kind, form.text("cluster"));
       hearers =
           all.isEmpty()
               ? "No channel would be notified of " + kind + "."
               : "Channels notified of "
                   + kind
                   + ": "
-                  + all.stream().map(AlertsPage::told).collect(joining(", "))
+                  + all.stream().map(AlertsPage::describe).collect(joining(", "))
                   + ".";
     });
   }
 
-  private static String told(Hearer hearer) {
-    return hearer.afterMinutes() == 0
-        ? hearer.channel()
-        : "%s (if unacknowledged for %d min)".formatted(hearer.channel(), hearer.afterMinutes());
+  private static String describe(AlertRecipient alertRecipient) {
+    return alertRecipient.afterMinutes() == 0
+        ? alertRecipient.channel()
+        : "%s (if unacknowledged for %d min)".formatted(alertRecipient.channel(), alertRecipient.afterMinutes());
   }
 
   public void save() {
-    form.tried(() ->
-        channels.save(
+    form.tryEdit(() ->
+        channelService.save(
             named(),
             form.read(ChannelForm.class, "type", "address", "secret", "user", "sender", "to"),
             caller.actor()));
@@ -226,21 +226,21 @@ public class AlertsPage {
     if (name != null) {
       return name;
     }
-    if (getChannels().stream().anyMatch(channel -> channel.name().equals(ONLY))) {
+    if (getChannels().stream().anyMatch(channel -> channel.name().equals(DEFAULT_CHANNEL_NAME))) {
       throw new InvalidInputException(
           "name",
           "is required: enter alerts to update the existing channel, or a new name to"
               + " add one");
     }
-    return ONLY;
+    return DEFAULT_CHANNEL_NAME;
   }
 
   public void test() {
-    form.tried(() -> tried = channels.test(chosen(), caller.actor()));
+    form.tryEdit(() -> channelTestResult = channelService.test(chosen(), caller.actor()));
   }
 
   public void delete() {
-    form.tried(() -> channels.delete(chosen(), caller.actor()));
+    form.tryEdit(() -> channelService.delete(chosen(), caller.actor()));
   }
 
   private String chosen() {

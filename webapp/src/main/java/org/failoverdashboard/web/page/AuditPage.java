@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.audit.Audit;
+import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
@@ -30,7 +30,7 @@ public class AuditPage {
   private static final List<String> FILTERS = List.of("actor", "object", "from", "to", "text");
   private static final int ROWS = 100;
 
-  @Inject private Audit audit;
+  @Inject private AuditLog auditLog;
   @Inject private Caller caller;
   private final Map<String, String> asked = new LinkedHashMap<>();
   private final Map<String, String> wrong = new HashMap<>();
@@ -46,7 +46,7 @@ public class AuditPage {
     FILTERS.forEach(name -> asked.put(name, parameters.getOrDefault(name, "").strip()));
     cursor = parameters.getOrDefault("cursor", "");
     try {
-      load(filter().query(caller.audited()), before(cursor));
+      load(filter().query(caller.auditableClusters()), before(cursor));
     } catch (InvalidInputException invalid) {
       invalid.violations().forEach(violation -> wrong.put(violation.field(), violation.reason()));
     } catch (HistoryUnavailableException e) {
@@ -73,7 +73,7 @@ public class AuditPage {
   }
 
   private void load(AuditQuery query, @Nullable AuditCursor before) {
-    List<RecordedEvent> found = audit.page(query, before, ROWS + 1);
+    List<RecordedEvent> found = auditLog.page(query, before, ROWS + 1);
     events.addAll(found.subList(0, Math.min(ROWS, found.size())));
     if (found.size() > ROWS) {
       next = AuditCursor.of(events.getLast()).toString();

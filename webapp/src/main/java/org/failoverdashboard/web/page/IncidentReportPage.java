@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
-import org.failoverdashboard.history.api.incidents.IncidentNotes;
+import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentReport;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
-import org.failoverdashboard.history.api.incidents.IncidentReports;
+import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 @Named("reportPage")
 @RequestScoped
 public class IncidentReportPage {
-  @Inject private IncidentReports reports;
-  @Inject private IncidentNotes notes;
+  @Inject private IncidentReportService reports;
+  @Inject private IncidentNoteService notes;
   @Inject private Caller caller;
-  @Inject private Form form;
+  @Inject private SubmittedForm form;
   private String id = "";
   private String unavailable = "";
   private @Nullable IncidentReport report;
@@ -33,7 +33,7 @@ public class IncidentReportPage {
   /** Loads the report. The servlet has already validated the id. */
   @PostConstruct
   void begin() {
-    id = InventoryPage.asked("subject");
+    id = InventoryPage.requestAttribute("subject");
     try {
       report =
           reports.report(incident()).orElseThrow(() -> new UnknownIncidentException(incident()));
@@ -72,18 +72,18 @@ public class IncidentReportPage {
   }
 
   public void addNote() {
-    added(() -> notes.note(incident(), form.text("text"), caller.actor()));
+    added(() -> notes.addNote(incident(), form.text("text"), caller.actor()));
   }
 
   public void addFollowUp() {
     added(() ->
-        notes.followUp(
+        notes.addFollowUp(
             incident(), form.read(FollowUpForm.class, "what", "owner", "due"), caller.actor()));
   }
 
   public void finish() {
     added(() ->
-        notes.done(
+        notes.completeFollowUp(
             incident(),
             PathIds.uuid("follow_up", "a follow-up's", String.valueOf(form.text("follow_up"))),
             form.text("how"),
@@ -91,8 +91,8 @@ public class IncidentReportPage {
   }
 
   private void added(Runnable adding) {
-    if (form.tried(adding)) {
-      InventoryPage.go("/incidents/" + id + "/report#notes");
+    if (form.tryEdit(adding)) {
+      InventoryPage.redirect("/incidents/" + id + "/report#notes");
     }
   }
 }

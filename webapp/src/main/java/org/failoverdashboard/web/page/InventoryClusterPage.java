@@ -16,12 +16,12 @@ import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.web.act.LoseNothingResource;
+import org.failoverdashboard.web.act.SynchronousReplicationResource;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean for creating, editing, pausing and deleting a cluster. */
@@ -33,35 +33,35 @@ public class InventoryClusterPage {
 
   @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
-  @Inject private Form form;
-  @Inject private LoseNothingResource loseNothing;
+  @Inject private SubmittedForm form;
+  @Inject private SynchronousReplicationResource loseNothing;
   private String name = "";
   private List<NodeForm> nodes = List.of();
   private boolean paused;
 
   @PostConstruct
   void begin() {
-    name = InventoryPage.asked("subject");
+    name = InventoryPage.requestAttribute("subject");
     find().ifPresent(this::show);
   }
 
-  private void show(Stored<ClusterForm> stored) {
-    ClusterForm cluster = stored.form();
+  private void show(VersionedForm<ClusterForm> versionedForm) {
+    ClusterForm cluster = versionedForm.form();
     nodes = cluster.nodes() == null ? List.of() : cluster.nodes();
     paused = Boolean.TRUE.equals(cluster.paused());
     if (!FacesContext.getCurrentInstance().isPostback()) {
-      fill(stored);
+      fill(versionedForm);
     }
   }
 
-  private void fill(Stored<ClusterForm> stored) {
-    ClusterForm cluster = stored.form();
+  private void fill(VersionedForm<ClusterForm> versionedForm) {
+    ClusterForm cluster = versionedForm.form();
     form.fill(withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)));
     form.fill(
         Map.of(
             "tags", requireNonNullElse(cluster.tags(), List.of()),
             "patroni", requireNonNullElse(cluster.patroni(), ""),
-            "version", stored.version(),
+            "version", versionedForm.version(),
             "paused", paused));
   }
 
@@ -77,9 +77,9 @@ public class InventoryClusterPage {
     return shown;
   }
 
-  private Optional<Stored<ClusterForm>> find() {
+  private Optional<VersionedForm<ClusterForm>> find() {
     return editor.clusters().stream()
-        .filter(stored -> name.equals(stored.form().name()))
+        .filter(versionedForm -> name.equals(versionedForm.form().name()))
         .findFirst();
   }
 
@@ -123,14 +123,14 @@ public class InventoryClusterPage {
 
   /** Enables synchronous replication and reloads the page. */
   public void loseNothing() {
-    if (form.tried(this::introduce)) {
-      InventoryPage.go(here());
+    if (form.tryEdit(this::introduce)) {
+      InventoryPage.redirect(here());
     }
   }
 
   /** Restores the previous replication settings and lists the changes. */
   public void waitNoMore() {
-    form.tried(() -> {
+    form.tryEdit(() -> {
       List<String> changes = loseNothing.withdraw(name).changes();
       String said =
           changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
@@ -151,7 +151,7 @@ public class InventoryClusterPage {
 
   public void delete() {
     if (!name.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + name + " to confirm the deletion");
+      form.addError("confirm", "must be " + name + " to confirm the deletion");
       return;
     }
     inventory.save(
@@ -161,7 +161,7 @@ public class InventoryClusterPage {
   /** Declares a cluster with one node, its primary; standbys are added afterwards. */
   public void create() {
     form.getValues().put("role", "primary");
-    form.asks("cluster", "name");
+    form.mapField("cluster", "name");
     String wanted = form.text("cluster");
     boolean check = Boolean.TRUE.equals(form.getValues().get("check"));
     inventory.save(

@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.Discovery;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.regions.api.postgres.Admission;
+import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +49,12 @@ public class InventoryDiscoverPage {
   /** Hidden field with the encrypted password, so that the user enters it only once. */
   private static final String SEALED = "sealed";
 
-  @Inject private Discovery discovery;
+  @Inject private ClusterDiscovery discovery;
   @Inject private InventoryPage inventory;
-  @Inject private Sealer sealer;
-  @Inject private Form form;
-  private Discovery.@Nullable Discovered found;
-  private @Nullable Admission admission;
+  @Inject private SecretCipher secretCipher;
+  @Inject private SubmittedForm form;
+  private ClusterDiscovery.@Nullable DiscoveredCluster found;
+  private @Nullable NodeSetupScript nodeSetupScript;
 
   @PostConstruct
   void begin() {
@@ -68,10 +68,10 @@ public class InventoryDiscoverPage {
   }
 
   private void find(boolean only) {
-    form.tried(() -> {
-      takeSealed();
+    form.tryEdit(() -> {
+      decryptPassword();
       found = discovery.discover(asked(only));
-      seal();
+      encryptPassword();
     });
   }
 
@@ -82,7 +82,7 @@ public class InventoryDiscoverPage {
       return;
     }
     if (!found.complete() && !Boolean.TRUE.equals(form.getValues().get(INCOMPLETE))) {
-      form.say(
+      form.addError(
           INCOMPLETE, "Some nodes were not found. Fix the problems above, or select this option.");
     } else {
       form.getValues().put("automatic_failover", false);
@@ -101,21 +101,21 @@ public class InventoryDiscoverPage {
     }
   }
 
-  private void seal() {
+  private void encryptPassword() {
     String password = form.text(PASSWORD);
     if (password != null) {
-      byte[] sealed = sealer.seal(context(), password);
+      byte[] sealed = secretCipher.encrypt(context(), password);
       form.getValues().put(SEALED, Base64.getEncoder().encodeToString(sealed));
     }
   }
 
-  private void takeSealed() {
+  private void decryptPassword() {
     String sealed = form.text(SEALED);
     if (sealed == null || form.text(PASSWORD) != null || form.text("password_reference") != null) {
       return;
     }
     try {
-      form.getValues().put(PASSWORD, sealer.open(context(), Base64.getDecoder().decode(sealed)));
+      form.getValues().put(PASSWORD, secretCipher.decrypt(context(), Base64.getDecoder().decode(sealed)));
     } catch (MissingSecretException | IllegalArgumentException ofAnotherServer) {
       throw new InvalidInputException(
           PASSWORD, "must be entered again because the connection details changed");
@@ -132,22 +132,22 @@ public class InventoryDiscoverPage {
   }
 
   /** Returns the setup commands for the entered server, or generic ones. */
-  public Admission getAdmission() {
-    if (admission == null) {
-      admission = admission();
+  public NodeSetupScript getAdmission() {
+    if (nodeSetupScript == null) {
+      nodeSetupScript = admission();
     }
-    return admission;
+    return nodeSetupScript;
   }
 
-  private Admission admission() {
+  private NodeSetupScript admission() {
     try {
-      return discovery.admission(
+      return discovery.setupScript(
           form.text("host"),
           port(),
           requireNonNullElse(form.text("user"), USER),
           requireNonNullElse(form.text("database"), DATABASE));
     } catch (InvalidInputException saidBesideItsField) {
-      return discovery.admission(null, null, USER, DATABASE);
+      return discovery.setupScript(null, null, USER, DATABASE);
     }
   }
 

@@ -9,13 +9,13 @@ import jakarta.inject.Named;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import org.failoverdashboard.alerting.api.Channels;
+import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
-import org.failoverdashboard.web.table.ServerTable;
-import org.failoverdashboard.web.yaml.Document;
-import org.failoverdashboard.web.yaml.DocumentText;
+import org.failoverdashboard.web.table.CsvServerList;
+import org.failoverdashboard.web.yaml.ConfigurationDocument;
+import org.failoverdashboard.web.yaml.DocumentDecoder;
 import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public class InventoryImportPage {
   @Inject private InventoryPage inventory;
   @Inject private InventoryEditor editor;
-  @Inject private Channels channels;
-  @Inject private Form form;
+  @Inject private ChannelService channelService;
+  @Inject private SubmittedForm form;
   private @Nullable List<InventoryChange> changes;
   private boolean written;
 
@@ -42,19 +42,19 @@ public class InventoryImportPage {
   private void take(boolean dryRun) {
     boolean prune = Boolean.TRUE.equals(form.getValues().get("prune"));
     Options options = new Options(dryRun, false);
-    String text = DocumentText.unfenced(requireNonNullElse(form.text("document"), ""));
-    form.tried(() -> {
-      if (ServerTable.isOne(text)) {
-        ServerTable table = ServerTable.read(text);
-        Document document = Document.of(table.into(editor.export()), null);
-        changes = table.changing(() -> inventory.edit(document.toEdit(prune, channels), options));
+    String text = DocumentDecoder.unfenced(requireNonNullElse(form.text("document"), ""));
+    form.tryEdit(() -> {
+      if (CsvServerList.isServerList(text)) {
+        CsvServerList table = CsvServerList.read(text);
+        ConfigurationDocument document = ConfigurationDocument.of(table.mergeInto(editor.export()), null);
+        changes = table.withLineNumbers(() -> inventory.edit(document.toEdit(prune, channelService), options));
       } else {
-        changes = inventory.edit(document(text).toEdit(prune, channels), options);
+        changes = inventory.edit(document(text).toEdit(prune, channelService), options);
       }
     });
   }
 
-  private static Document document(String text) {
+  private static ConfigurationDocument document(String text) {
     try {
       return InventoryYaml.read(text);
     } catch (JsonProcessingException unreadable) {

@@ -10,9 +10,9 @@ import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.regions.api.edits.Stored;
-import org.failoverdashboard.regions.api.postgres.NodeRight;
-import org.failoverdashboard.regions.api.postgres.NodeRights;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
+import org.failoverdashboard.regions.api.postgres.NodePrivilege;
+import org.failoverdashboard.regions.api.postgres.NodePrivilegeService;
 
 /** Backing bean of the form that creates or edits a node. */
 @Named("nodePage")
@@ -38,16 +38,16 @@ public class InventoryNodePage {
 
   @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
-  @Inject private Form form;
-  @Inject private NodeRights rights;
-  private List<NodeRight> allowed = List.of();
+  @Inject private SubmittedForm form;
+  @Inject private NodePrivilegeService rights;
+  private List<NodePrivilege> allowed = List.of();
   private String cluster = "";
   private String node = "";
 
   @PostConstruct
   void begin() {
-    cluster = InventoryPage.asked("subject");
-    node = InventoryPage.asked("node");
+    cluster = InventoryPage.requestAttribute("subject");
+    node = InventoryPage.requestAttribute("node");
     if (FacesContext.getCurrentInstance().isPostback()) {
       return;
     }
@@ -57,14 +57,14 @@ public class InventoryNodePage {
       return;
     }
     editor.clusters().stream()
-        .filter(stored -> cluster.equals(stored.form().name()))
+        .filter(versionedForm -> cluster.equals(versionedForm.form().name()))
         .forEach(this::fill);
   }
 
-  private void fill(Stored<ClusterForm> stored) {
-    List<NodeForm> nodes = stored.form().nodes() == null ? List.of() : stored.form().nodes();
+  private void fill(VersionedForm<ClusterForm> versionedForm) {
+    List<NodeForm> nodes = versionedForm.form().nodes() == null ? List.of() : versionedForm.form().nodes();
     nodes.stream().filter(each -> node.equals(each.name())).forEach(form::fill);
-    form.getValues().put("version", stored.version());
+    form.getValues().put("version", versionedForm.version());
   }
 
   public String getCluster() {
@@ -92,7 +92,7 @@ public class InventoryNodePage {
 
   public void delete() {
     if (!node.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + node + " to confirm the deletion");
+      form.addError("confirm", "must be " + node + " to confirm the deletion");
       return;
     }
     inventory.save(
@@ -101,11 +101,11 @@ public class InventoryNodePage {
 
   /** Checks the PostgreSQL privileges of the saved user on the node. */
   public void ask() {
-    form.tried(() -> allowed = rights.of(cluster, node));
+    form.tryEdit(() -> allowed = rights.of(cluster, node));
   }
 
   /** Returns the privileges; empty until they are checked. */
-  public List<NodeRight> getAllowed() {
+  public List<NodePrivilege> getAllowed() {
     return allowed;
   }
 

@@ -14,10 +14,10 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.access.SeenRegions;
-import org.failoverdashboard.web.page.Subjects.Subject;
+import org.failoverdashboard.web.access.VisibleRegions;
+import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 
 /** Backing bean that lists the inventory and applies edits as the signed-in user. */
 @Named
@@ -25,19 +25,19 @@ import org.failoverdashboard.web.page.Subjects.Subject;
 public class InventoryPage {
   @Inject private InventoryEditor editor;
   @Inject private Caller caller;
-  @Inject private SeenRegions seen;
-  @Inject private Form form;
+  @Inject private VisibleRegions seen;
+  @Inject private SubmittedForm form;
 
   public List<RegionForm> getRegions() {
     return editor.regions().stream()
-        .map(Stored::form)
+        .map(VersionedForm::form)
         .filter(region -> seen.sees(String.valueOf(region.code())))
         .toList();
   }
 
   public List<ClusterForm> getClusters() {
     return editor.clusters().stream()
-        .map(Stored::form)
+        .map(VersionedForm::form)
         .filter(cluster -> caller.visible().sees(String.valueOf(cluster.name())))
         .toList();
   }
@@ -48,13 +48,13 @@ public class InventoryPage {
 
   /** Applies an edit and redirects, or stays on the page and shows the errors. */
   void save(Supplier<InventoryEdit> edit, boolean checkServers, String next) {
-    if (form.tried(() -> edit(edit.get(), new Options(false, checkServers)))) {
-      go(next);
+    if (form.tryEdit(() -> edit(edit.get(), new Options(false, checkServers)))) {
+      redirect(next);
     }
   }
 
   /** Redirects to a path within the application. */
-  static void go(String path) {
+  static void redirect(String path) {
     var context = FacesContext.getCurrentInstance().getExternalContext();
     try {
       context.redirect(context.getRequestContextPath() + path);
@@ -63,8 +63,8 @@ public class InventoryPage {
     }
   }
 
-  /** Returns a request attribute set by {@link Subject#show}, or an empty string. */
-  static String asked(String attribute) {
+  /** Returns a request attribute set by {@link ResolvedPage#show}, or an empty string. */
+  static String requestAttribute(String attribute) {
     Object value =
         FacesContext.getCurrentInstance().getExternalContext().getRequestMap().get(attribute);
     return value == null ? "" : value.toString();

@@ -19,21 +19,21 @@ public class InventoryRegionPage {
 
   @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
-  @Inject private Form form;
+  @Inject private SubmittedForm form;
   private String code = "";
 
   @PostConstruct
   void begin() {
-    code = InventoryPage.asked("subject");
+    code = InventoryPage.requestAttribute("subject");
     if (code.isEmpty() || FacesContext.getCurrentInstance().isPostback()) {
       return;
     }
     editor.regions().stream()
-        .filter(stored -> code.equals(stored.form().code()))
+        .filter(versionedForm -> code.equals(versionedForm.form().code()))
         .findFirst()
-        .ifPresent(stored -> {
-          form.fill(stored.form());
-          form.getValues().put("version", stored.version());
+        .ifPresent(versionedForm -> {
+          form.fill(versionedForm.form());
+          form.getValues().put("version", versionedForm.version());
         });
   }
 
@@ -54,7 +54,7 @@ public class InventoryRegionPage {
 
   public void delete() {
     if (!code.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + code + " to confirm the deletion");
+      form.addError("confirm", "must be " + code + " to confirm the deletion");
       return;
     }
     inventory.save(() -> new InventoryEdit.DeleteRegion(code, form.version()), false, "/inventory");

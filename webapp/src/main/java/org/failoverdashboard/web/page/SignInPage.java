@@ -17,18 +17,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.web.access.Holders;
-import org.failoverdashboard.web.company.RefusedException;
+import org.failoverdashboard.web.access.PermissionHolders;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.ldap.DirectoryAwayException;
-import org.failoverdashboard.web.ldap.LdapPeople;
-import org.failoverdashboard.web.oidc.Oidc;
-import org.failoverdashboard.web.oidc.ProviderRefusals;
-import org.failoverdashboard.web.oidc.ProviderSignOut;
-import org.failoverdashboard.web.security.Answer;
-import org.failoverdashboard.web.security.Pages;
-import org.failoverdashboard.web.security.SessionEnd;
-import org.failoverdashboard.web.security.SignIn;
+import org.failoverdashboard.web.ldap.LdapUnavailableException;
+import org.failoverdashboard.web.ldap.LdapAuthenticator;
+import org.failoverdashboard.web.oidc.OidcConfiguration;
+import org.failoverdashboard.web.oidc.SignInFailureReporter;
+import org.failoverdashboard.web.oidc.OidcSignOut;
+import org.failoverdashboard.web.security.AuthenticationResult;
+import org.failoverdashboard.web.security.PageType;
+import org.failoverdashboard.web.security.SessionEndReason;
+import org.failoverdashboard.web.security.AuthenticationService;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the sign-in form and the sign-out button. */
@@ -38,19 +38,19 @@ public class SignInPage {
   private static final String SCREEN = "/?kiosk";
   private static final String SIGN_IN = "/login.xhtml?faces-redirect=true";
 
-  @Inject private SignIn signIn;
-  @Inject private Oidc oidc;
-  @Inject private ProviderSignOut signOut;
-  @Inject private ProviderRefusals refusals;
-  @Inject private LdapPeople directory;
-  @Inject private Holders holders;
+  @Inject private AuthenticationService authenticationService;
+  @Inject private OidcConfiguration oidcConfiguration;
+  @Inject private OidcSignOut signOut;
+  @Inject private SignInFailureReporter refusals;
+  @Inject private LdapAuthenticator directory;
+  @Inject private PermissionHolders holders;
   private String user = "";
   private String password = "";
   private String next = "";
   private boolean refused;
   private boolean expired;
   private Optional<SignInRefusal> refusal = Optional.empty();
-  private Optional<SessionEnd> ended = Optional.empty();
+  private Optional<SessionEndReason> ended = Optional.empty();
 
   /** The setting that maps this user's groups to roles; empty for an unauthenticated visitor. */
   private String groups = "";
@@ -67,7 +67,7 @@ public class SignInPage {
         Stream.of(SignInRefusal.values())
             .filter(each -> each.word().equals(asked.get("refused")))
             .findFirst();
-    ended = SessionEnd.of(asked.get(SessionEnd.PARAMETER));
+    ended = SessionEndReason.of(asked.get(SessionEndReason.PARAMETER));
     groups = refusals.isKnown(asked.get("known")) ? "FAILOVER_OIDC_ROLES" : "";
   }
 
@@ -75,22 +75,22 @@ public class SignInPage {
   public void enter() throws IOException {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
     try {
-      switch (signIn.enter(user, password, request(context), response(context))) {
-        case Answer.Known(Identity who) -> goOn(context, who);
-        case Answer.Expired _ -> expired = true;
-        case Answer.Unknown _ -> refused = true;
-        case Answer.Wait wait -> waits = wait.seconds();
+      switch (authenticationService.signIn(user, password, request(context), response(context))) {
+        case AuthenticationResult.Authenticated(Identity who) -> redirectAfterSignIn(context, who);
+        case AuthenticationResult.Expired _ -> expired = true;
+        case AuthenticationResult.Unauthenticated _ -> refused = true;
+        case AuthenticationResult.Throttled throttled -> waits = throttled.seconds();
       }
-    } catch (RefusedException known) {
-      refusals.remember(known, directory.issuer(), request(context).getRemoteAddr());
+    } catch (SignInRefusedException known) {
+      refusals.report(known, directory.issuer(), request(context).getRemoteAddr());
       refusal = Optional.of(known.refusal());
       groups = "FAILOVER_LDAP_ROLES";
-    } catch (DirectoryAwayException | ControlDatabaseException unsure) {
+    } catch (LdapUnavailableException | ControlDatabaseException unsure) {
       away = true;
     }
   }
 
-  private void goOn(ExternalContext context, Identity who) throws IOException {
+  private void redirectAfterSignIn(ExternalContext context, Identity who) throws IOException {
     String home = context.getRequestContextPath() + "/";
     String wanted = next.isEmpty() ? home : next;
     context.redirect(who.mustChangePassword() ? home + "account" : wanted);
@@ -100,24 +100,24 @@ public class SignInPage {
   public @Nullable String leave() throws IOException {
     FacesContext faces = FacesContext.getCurrentInstance();
     ExternalContext context = faces.getExternalContext();
-    Optional<URI> there = signOut.there(request(context));
-    signIn.leave(request(context), response(context));
+    Optional<URI> there = signOut.logoutUri(request(context));
+    authenticationService.signOut(request(context), response(context));
     if (there.isEmpty()) {
       return SIGN_IN;
     }
-    signOut.goThere(there.get(), request(context), response(context));
+    signOut.redirect(there.get(), request(context), response(context));
     faces.responseComplete();
     return null;
   }
 
   /** Returns the identity provider's label, or an empty string if none is configured. */
   public String getProvider() {
-    return oidc.label().orElse("");
+    return oidcConfiguration.label().orElse("");
   }
 
   /** Returns whether to show the password form. Wall displays use it to enter their API key. */
   public boolean isPasswords() {
-    return signIn.takesPasswords() || next.endsWith(SCREEN);
+    return authenticationService.acceptsPasswords() || next.endsWith(SCREEN);
   }
 
   /** Returns the URL that starts single sign-on and then returns to the requested page. */
@@ -134,7 +134,7 @@ public class SignInPage {
   public String getRefusal() {
     return refusal
         .or(() ->
-            oidc.isMisconfigured() ? Optional.of(SignInRefusal.MISCONFIGURED) : Optional.empty())
+            oidcConfiguration.isMisconfigured() ? Optional.of(SignInRefusal.MISCONFIGURED) : Optional.empty())
         .map(this::advice)
         .orElse("");
   }
@@ -146,14 +146,14 @@ public class SignInPage {
     }
     String rights =
         why == SignInRefusal.NO_ROLE
-            ? " Groups with access: " + holders.groupsWithRights(groups) + "."
+            ? " Groups with access: " + holders.groupsWithRoles(groups) + "."
             : "";
-    return why.advice(holders.whom()) + rights;
+    return why.advice(holders.administratorNames()) + rights;
   }
 
   /** Returns why the previous session ended, or an empty string. */
   public String getEnded() {
-    return ended.map(SessionEnd::sentence).orElse("");
+    return ended.map(SessionEndReason::sentence).orElse("");
   }
 
   public boolean isRefused() {
@@ -162,7 +162,7 @@ public class SignInPage {
 
   /** Returns advice for an expired temporary password, or an empty string. */
   public String getExpired() {
-    return expired ? Answer.Expired.ADVICE : "";
+    return expired ? AuthenticationResult.Expired.ADVICE : "";
   }
 
   /** Returns whether the LDAP server or the control database was unavailable. */
@@ -181,7 +181,7 @@ public class SignInPage {
   }
 
   public void setNext(@Nullable String next) {
-    this.next = Pages.ownPathOr(next, "");
+    this.next = PageType.localPathOr(next, "");
   }
 
   public String getUser() {

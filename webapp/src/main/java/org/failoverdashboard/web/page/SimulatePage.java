@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 public class SimulatePage {
   private static final String[] FIELDS = {"fault", "target", "lag_ms", "duration_s", "reason"};
 
-  @Inject private Simulations simulations;
+  @Inject private FaultSimulationService simulationService;
   @Inject private SimulationTargets targets;
   @Inject private Caller caller;
-  @Inject private Form form;
+  @Inject private SubmittedForm form;
   private String missing = "";
 
   @PostConstruct
@@ -89,8 +89,8 @@ public class SimulatePage {
   }
 
   public void start() {
-    if (form.tried(() -> simulations.start(read(), caller.actor()))) {
-      InventoryPage.go("/simulate");
+    if (form.tryEdit(() -> simulationService.start(read(), caller.actor()))) {
+      InventoryPage.redirect("/simulate");
     }
   }
 

@@ -10,7 +10,7 @@ import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfLink;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfNode;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfRegion;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Region;
 @RequestScoped
 public class SimulationTargets {
   @Inject private Inventory inventory;
-  @Inject private Simulations simulations;
+  @Inject private FaultSimulationService simulationService;
 
   List<SelectItem> all() {
     return List.of(
@@ -85,7 +85,7 @@ public class SimulationTargets {
   }
 
   private String manner(Cluster cluster, Node node) {
-    return simulations.isLab(cluster.name(), node.name()) ? " (lab: real)" : " (display only)";
+    return simulationService.isLab(cluster.name(), node.name()) ? " (lab: real)" : " (display only)";
   }
 
   private List<SelectItem> regions() {

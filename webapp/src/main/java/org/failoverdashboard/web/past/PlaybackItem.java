@@ -4,9 +4,9 @@ import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Band;
-import org.failoverdashboard.history.api.past.Playback;
+import org.failoverdashboard.history.api.past.ClusterPlayback;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.PastPictures;
+import org.failoverdashboard.web.live.status.PastDashboardStateService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +38,14 @@ record PlaybackItem(
   record Point(
       Instant at, @Nullable Long lagBytes, @Nullable Double lagMs, @Nullable Double roundTripMs) {}
 
-  static PlaybackItem of(Playback playback) {
+  static PlaybackItem of(ClusterPlayback playback) {
     return new PlaybackItem(
         playback.from(),
         playback.to(),
         playback.frames().isEmpty() ? null : playback.frames().getFirst().observer(),
         playback.complete(),
         playback.frames().stream()
-            .map(frame -> new Frame(frame.changedAt(), PastPictures.status(frame)))
+            .map(frame -> new Frame(frame.changedAt(), PastDashboardStateService.status(frame)))
             .toList(),
         playback.charts().stream().map(PlaybackItem::numbers).toList());
   }

@@ -13,8 +13,8 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.history.api.past.BeyondHistoryException;
-import org.failoverdashboard.history.api.past.Past;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
+import org.failoverdashboard.history.api.past.PointInTimeService;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "History")
 @ApplicationScoped
 public class PlaybackResource {
-  @Inject private Past past;
+  @Inject private PointInTimeService pointInTimeService;
   @Inject private Time time;
 
   @GET
@@ -41,13 +41,13 @@ public class PlaybackResource {
           @Nullable String from,
       @Parameter(description = "ISO-8601; a future time means now") @QueryParam("to")
           @Nullable String to) {
-    Span span = Span.read(from, to, Past.LONGEST_PLAYBACK, time.now());
+    PastTimeRange pastTimeRange = PastTimeRange.read(from, to, PointInTimeService.LONGEST_PLAYBACK, time.now());
     try {
-      return past.playback(name, span.from(), span.to())
+      return pointInTimeService.playback(name, pastTimeRange.from(), pastTimeRange.to())
           .map(PlaybackItem::of)
           .orElseThrow(
               () -> new NotFoundException("No cluster called " + name + " was ever monitored."));
-    } catch (BeyondHistoryException beyond) {
+    } catch (TimeOutOfRangeException beyond) {
       throw new InvalidInputException("from", beyond.reason());
     }
   }

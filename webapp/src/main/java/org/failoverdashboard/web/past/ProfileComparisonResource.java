@@ -13,7 +13,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.past.ProfileComparison;
-import org.failoverdashboard.history.api.past.Redecisions;
+import org.failoverdashboard.history.api.past.DecisionReplayService;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -25,7 +25,7 @@ import org.failoverdashboard.regions.api.time.Time;
 public class ProfileComparisonResource {
   private static final Duration PERIOD = Duration.ofDays(90);
 
-  @Inject private Redecisions redecisions;
+  @Inject private DecisionReplayService replayService;
   @Inject private Inventory inventory;
   @Inject private Time time;
 
@@ -39,6 +39,6 @@ public class ProfileComparisonResource {
     if (inventory.cluster(name).isEmpty()) {
       throw new NotFoundException("No cluster is called " + name + ".");
     }
-    return redecisions.compareProfiles(name, time.now().minus(PERIOD));
+    return replayService.compareProfiles(name, time.now().minus(PERIOD));
   }
 }

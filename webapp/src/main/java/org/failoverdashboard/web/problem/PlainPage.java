@@ -36,7 +36,7 @@ public final class PlainPage {
    *
    * @param text the label of the fallback link
    */
-  public static void goOn(
+  public static void refreshTo(
       String target, String text, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     String refresh = "<meta http-equiv=\"refresh\" content=\"0;url=%s\">\n";

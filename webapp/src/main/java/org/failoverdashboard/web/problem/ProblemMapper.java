@@ -10,7 +10,7 @@ import jakarta.ws.rs.ext.ExceptionMapper;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.System.Logger.Level;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 
 /** Answers every failed REST request with a problem document. */
 @Provider
@@ -18,12 +18,12 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
   private static final System.Logger LOG = System.getLogger(ProblemMapper.class.getName());
   private static final String RETRY_AFTER_SECONDS = "5";
 
-  @Inject private Ids ids;
+  @Inject private IdGenerator idGenerator;
   @Context private UriInfo uri;
 
   @Override
   public Response toResponse(Throwable failure) {
-    Problem problem = Problems.of(failure).orElseGet(() -> fault(failure)).at(path());
+    Problem problem = ProblemFactory.of(failure).orElseGet(() -> fault(failure)).at(path());
     Response.ResponseBuilder answer =
         Response.status(problem.status()).type(Problem.MEDIA_TYPE).entity(problem);
     if (problem.status() == Response.Status.SERVICE_UNAVAILABLE.getStatusCode()) {
@@ -41,7 +41,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
 
   /** What went wrong stays in the log; the answer only says where to look. */
   private Problem fault(Throwable failure) {
-    UUID id = ids.next();
+    UUID id = idGenerator.next();
     LOG.log(Level.ERROR, "Internal error " + id + " while handling " + path(), failure);
     return Problem.of(
         "internal-error",

@@ -13,7 +13,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.history.api.charts.Charts;
+import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 @Path("clusters/{cluster}/nodes/{node}/samples")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
-@ReadFrom
+@ReplicaReadable
 @ApplicationScoped
 public class ChartsResource {
-  @Inject private Charts charts;
+  @Inject private ChartService chartService;
   @Inject private Inventory inventory;
   @Inject private Time time;
 
@@ -51,7 +51,7 @@ public class ChartsResource {
     return ChartItem.of(
         cluster,
         node,
-        charts.chart(found.id(), observer, asked.from(), asked.to(), asked.points()));
+        chartService.chart(found.id(), observer, asked.from(), asked.to(), asked.points()));
   }
 
   private Node node(String cluster, String node) {

@@ -16,7 +16,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
@@ -61,7 +61,7 @@ public class EventsResource {
     int limit = page.limit();
     Long before = page.position();
     if (before != null && isBeyondTheEnd(before)) {
-      throw PageQuery.foreign();
+      throw PageQuery.invalidCursor();
     }
     List<RecordedEvent> found =
         correlation == null
@@ -89,31 +89,31 @@ public class EventsResource {
 
   private List<RecordedEvent> following(
       UUID correlation, @Nullable String stream, @Nullable Long before, int limit) {
-    Visible visible = caller.visible();
+    VisibleClusters visibleClusters = caller.visible();
     if (stream == null) {
-      return log.following(
-          correlation, visible.everything() ? null : streams(visible), before, limit);
+      return log.correlatedWith(
+          correlation, visibleClusters.everything() ? null : streams(visibleClusters), before, limit);
     }
-    if (!sees(visible, stream)) {
+    if (!sees(visibleClusters, stream)) {
       throw new UnknownStreamException(stream);
     }
-    return log.following(correlation, Set.of(stream), before, limit);
+    return log.correlatedWith(correlation, Set.of(stream), before, limit);
   }
 
   private List<RecordedEvent> read(@Nullable String stream, @Nullable Long before, int limit) {
-    Visible visible = caller.visible();
+    VisibleClusters visibleClusters = caller.visible();
     if (stream != null) {
-      return page(stream, visible, before, limit);
+      return page(stream, visibleClusters, before, limit);
     }
-    return visible.everything()
+    return visibleClusters.everything()
         ? log.page(null, before, limit)
-        : log.pageOf(streams(visible), before, limit);
+        : log.pageOf(streams(visibleClusters), before, limit);
   }
 
   /** A stream that must not be seen is answered as one that there is not. */
   private List<RecordedEvent> page(
-      String stream, Visible visible, @Nullable Long before, int limit) {
-    boolean seen = sees(visible, stream);
+      String stream, VisibleClusters visibleClusters, @Nullable Long before, int limit) {
+    boolean seen = sees(visibleClusters, stream);
     List<RecordedEvent> page = seen ? log.page(stream, before, limit) : List.of();
     boolean there = !page.isEmpty() || before != null || isThere(stream);
     if (!seen || !there) {
@@ -123,10 +123,10 @@ public class EventsResource {
   }
 
   /** PostgreSQL's text holds no U+0000, so nothing is ever recorded under a name with one. */
-  private static boolean sees(Visible visible, String stream) {
+  private static boolean sees(VisibleClusters visibleClusters, String stream) {
     return stream.indexOf('\0') < 0
-        && (visible.everything()
-            || DomainEvent.clusterOf(stream).filter(visible::sees).isPresent());
+        && (visibleClusters.everything()
+            || DomainEvent.clusterOf(stream).filter(visibleClusters::sees).isPresent());
   }
 
   /** Also while nothing was recorded of it yet, or nothing is left. */
@@ -136,8 +136,8 @@ public class EventsResource {
         || inventory.regions().stream().anyMatch(region -> stream.equals(REGION + region.code()));
   }
 
-  private static Set<String> streams(Visible visible) {
-    return visible.clusters().stream()
+  private static Set<String> streams(VisibleClusters visibleClusters) {
+    return visibleClusters.clusters().stream()
         .map(DomainEvent::clusterStream)
         .collect(Collectors.toUnmodifiableSet());
   }

@@ -18,9 +18,9 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.IncidentNotes;
+import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentReport;
-import org.failoverdashboard.history.api.incidents.IncidentReports;
+import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
@@ -40,9 +40,9 @@ public class IncidentReportResource {
       Instant to,
       List<EventItem> timeline,
       boolean complete,
-      List<IncidentReport.Ruling> decisions,
+      List<IncidentReport.RuleDecision> decisions,
       List<IncidentReport.StepTaken> steps,
-      List<IncidentReport.Deed> whoDidWhat,
+      List<IncidentReport.UserAction> whoDidWhat,
       List<IncidentReport.Note> notes,
       List<IncidentReport.FollowUp> followUps,
       List<ChartItem> lag) {
@@ -82,12 +82,12 @@ public class IncidentReportResource {
    */
   public record NoteForm(@Nullable String text) {}
 
-  @Inject private IncidentReports reports;
-  @Inject private IncidentNotes notes;
+  @Inject private IncidentReportService reports;
+  @Inject private IncidentNoteService notes;
   @Inject private Caller caller;
 
   @GET
-  @ReadFrom
+  @ReplicaReadable
   @Path("{id}/report")
   @Operation(
       summary = "Get the report of an incident",
@@ -114,7 +114,7 @@ public class IncidentReportResource {
               + " users see the assignment.")
   @APIResponse(responseCode = "204", description = "Acknowledged")
   public void take(@PathParam("id") String id) {
-    notes.take(incident(id), caller.actor());
+    notes.acknowledge(incident(id), caller.actor());
   }
 
   @POST
@@ -122,7 +122,7 @@ public class IncidentReportResource {
   @Operation(summary = "Add a note to an incident; notes cannot be edited or deleted")
   @APIResponse(responseCode = "201", description = "Added")
   public Response note(@PathParam("id") String id, @Nullable NoteForm form) {
-    return added(notes.note(incident(id), required(form).text(), caller.actor()));
+    return added(notes.addNote(incident(id), required(form).text(), caller.actor()));
   }
 
   @POST
@@ -130,7 +130,7 @@ public class IncidentReportResource {
   @Operation(summary = "Add a follow-up task to an incident")
   @APIResponse(responseCode = "201", description = "Added")
   public Response followUp(@PathParam("id") String id, @Nullable FollowUpForm form) {
-    return added(notes.followUp(incident(id), required(form), caller.actor()));
+    return added(notes.addFollowUp(incident(id), required(form), caller.actor()));
   }
 
   @POST
@@ -141,7 +141,7 @@ public class IncidentReportResource {
       @PathParam("id") String id,
       @PathParam("follow_up") String followUp,
       @Nullable DoneForm form) {
-    notes.done(
+    notes.completeFollowUp(
         incident(id),
         PathIds.uuid("follow_up", "a follow-up's", followUp),
         required(form).how(),

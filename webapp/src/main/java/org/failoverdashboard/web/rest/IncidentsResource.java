@@ -13,9 +13,9 @@ import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.web.access.Caller;
 
 /** REST endpoints to list and read incidents. */
@@ -24,20 +24,20 @@ import org.failoverdashboard.web.access.Caller;
 @Tag(name = "History")
 @ApplicationScoped
 public class IncidentsResource {
-  @Inject private Incidents incidents;
+  @Inject private IncidentService incidentService;
   @Inject private Caller caller;
 
   @GET
   @Operation(summary = "List incidents, newest first")
   @APIResponse(responseCode = "200", description = "A page of incidents")
   public Page<Incident> incidents(@BeanParam PageQuery page) {
-    Visible visible = caller.visible();
+    VisibleClusters visibleClusters = caller.visible();
     return page.by(
         UUID::fromString,
         (before, limit) ->
-            visible.everything()
-                ? incidents.page(before, limit)
-                : incidents.pageOf(visible.clusters(), before, limit),
+            visibleClusters.everything()
+                ? incidentService.page(before, limit)
+                : incidentService.pageOf(visibleClusters.clusters(), before, limit),
         Incident::id,
         incident -> incident);
   }
@@ -47,7 +47,7 @@ public class IncidentsResource {
   @Operation(summary = "Get an incident")
   @APIResponse(responseCode = "200", description = "The incident")
   public Incident incident(@PathParam("id") String id) {
-    return incidents
+    return incidentService
         .incident(PathIds.uuid("id", "an incident's", id))
         .filter(incident -> caller.visible().sees(incident.cluster()))
         .orElseThrow(() -> new NotFoundException("There is no incident " + id + "."));

@@ -111,7 +111,7 @@ public class PageQuery {
     if (before != null
         && !found.isEmpty()
         && read.apply(null, 1).stream().map(last).anyMatch(last.apply(found.getFirst())::equals)) {
-      throw foreign();
+      throw invalidCursor();
     }
     Page<T> page = Page.of(found, most, item -> last.apply(item).toString());
     return new Page<>(page.items().stream().map(shown).toList(), page.nextCursor());
@@ -124,12 +124,12 @@ public class PageQuery {
     try {
       return parser.apply(cursor);
     } catch (IllegalArgumentException e) {
-      throw foreign();
+      throw invalidCursor();
     }
   }
 
   /** Of a cursor that no page of this list gave. */
-  static InvalidInputException foreign() {
+  static InvalidInputException invalidCursor() {
     return new InvalidInputException(
         "cursor", "must be the next_cursor of an earlier page of this list, or be omitted");
   }

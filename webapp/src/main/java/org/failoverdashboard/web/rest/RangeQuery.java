@@ -7,7 +7,7 @@ import java.time.Instant;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
-import org.failoverdashboard.history.api.charts.Charts;
+import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +50,8 @@ public class RangeQuery {
    * @throws InvalidInputException when a value is none, or the range ends before it begins
    */
   Range read(Instant now) {
-    Instant end = to == null ? now : Moments.read("to", to);
-    Instant begin = from == null ? end.minus(DEFAULT) : Moments.read("from", from);
+    Instant end = to == null ? now : TimestampParser.read("to", to);
+    Instant begin = from == null ? end.minus(DEFAULT) : TimestampParser.read("from", from);
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
           "from", "must be before `to`; the range from " + begin + " to " + end + " is empty");
@@ -64,6 +64,6 @@ public class RangeQuery {
   }
 
   private int points() {
-    return PageQuery.wholeNumber("points", points, Charts.MAX_POINTS);
+    return PageQuery.wholeNumber("points", points, ChartService.MAX_POINTS);
   }
 }

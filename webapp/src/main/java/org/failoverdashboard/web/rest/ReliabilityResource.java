@@ -13,9 +13,9 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.history.api.incidents.Reliabilities;
-import org.failoverdashboard.history.api.incidents.Reliability;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.history.api.incidents.ReliabilityService;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @Path("reliability")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
-@ReadFrom
+@ReplicaReadable
 @ApplicationScoped
 public class ReliabilityResource {
   private static final Duration DEFAULT = Duration.ofDays(30);
@@ -33,7 +33,7 @@ public class ReliabilityResource {
   private static final Duration LONGEST = Duration.ofDays(366);
   private static final double PERCENT = 100;
 
-  @Inject private Reliabilities reliabilities;
+  @Inject private ReliabilityService reliabilityService;
   @Inject private Time time;
   @Inject private Caller caller;
 
@@ -45,7 +45,7 @@ public class ReliabilityResource {
               + " suspected failure until a write is acknowledged, and while a switchover"
               + " blocks writes.")
   @APIResponse(responseCode = "200", description = "Every cluster, by name")
-  public Reliability reliability(
+  public ReliabilityReport reliability(
       @Parameter(description = "ISO-8601. Default: 30 days before `to`") @QueryParam("from")
           @Nullable String from,
       @Parameter(description = "ISO-8601. Default and maximum: now") @QueryParam("to")
@@ -57,9 +57,9 @@ public class ReliabilityResource {
           @QueryParam("objective")
           @Nullable String objective) {
     Instant now = time.now();
-    Instant asked = to == null ? now : Moments.read("to", to);
+    Instant asked = to == null ? now : TimestampParser.read("to", to);
     Instant end = asked.isAfter(now) ? now : asked;
-    Instant begin = from == null ? end.minus(DEFAULT) : Moments.read("from", from);
+    Instant begin = from == null ? end.minus(DEFAULT) : TimestampParser.read("from", from);
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
           "from", "must be before `to` and before now; the range is empty");
@@ -68,8 +68,8 @@ public class ReliabilityResource {
     if (span.compareTo(SHORTEST) < 0 || span.compareTo(LONGEST) > 0) {
       throw new InvalidInputException("from", "must be 1 second to 366 days before `to`");
     }
-    Visible visible = caller.visible();
-    return reliabilities.between(begin, end, objective(objective)).of(visible::sees);
+    VisibleClusters visibleClusters = caller.visible();
+    return reliabilityService.between(begin, end, objective(objective)).of(visibleClusters::sees);
   }
 
   private static @Nullable Double objective(@Nullable String value) {

@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.access.api.Client;
-import org.failoverdashboard.access.api.Identities;
+import org.failoverdashboard.access.api.SessionClient;
+import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Renewal;
+import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.Session;
-import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.access.api.Sessions.Origin;
-import org.failoverdashboard.access.api.TokenKeys;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.SessionService.OidcSession;
+import org.failoverdashboard.access.api.TokenSigningKeys;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.web.security.Tokens.Groups;
+import org.failoverdashboard.web.security.AccessTokens.Groups;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class BrowserSessions {
-  private Identities identities;
-  private Sessions sessions;
-  private Tokens tokens;
+  private IdentityResolver identityResolver;
+  private SessionService sessionService;
+  private AccessTokens tokens;
   private Time time;
 
   /** For the container's proxy only. */
@@ -40,10 +40,10 @@ public class BrowserSessions {
 
   @Inject
   public BrowserSessions(
-      Identities identities, Sessions sessions, TokenKeys keys, Ids ids, Time time) {
-    this.identities = identities;
-    this.sessions = sessions;
-    this.tokens = new Tokens(keys, ids, time);
+      IdentityResolver identityResolver, SessionService sessionService, TokenSigningKeys keys, IdGenerator idGenerator, Time time) {
+    this.identityResolver = identityResolver;
+    this.sessionService = sessionService;
+    this.tokens = new AccessTokens(keys, idGenerator, time);
     this.time = time;
   }
 
@@ -61,7 +61,7 @@ public class BrowserSessions {
   boolean forged(HttpServletRequest request) {
     return SessionCookies.ACCESS
         .read(request)
-        .filter(token -> tokens.verifyEnded(token).isEmpty())
+        .filter(token -> tokens.verifyAllowingExpired(token).isEmpty())
         .isPresent();
   }
 
@@ -78,10 +78,10 @@ public class BrowserSessions {
 
   private Optional<Identity> renewed(
       String refresh, HttpServletRequest request, HttpServletResponse response) {
-    return switch (sessions.renew(refresh, BrowserNames.client(request))) {
-      case Renewal.Renewed on -> goOn(on, request, response);
-      case Renewal.Away _ -> goOnUnasked(refresh, request, response);
-      case Renewal.Refused _ -> Optional.empty();
+    return switch (sessionService.renew(refresh, BrowserNames.client(request))) {
+      case SessionRenewal.Renewed on -> continueSession(on, request, response);
+      case SessionRenewal.DatabaseUnavailable _ -> continueWithoutDatabase(refresh, request, response);
+      case SessionRenewal.Refused _ -> Optional.empty();
     };
   }
 
@@ -89,31 +89,31 @@ public class BrowserSessions {
    * While the control database is unavailable, a refresh token stays valid together with the access
    * token that it was issued with.
    */
-  private Optional<Identity> goOnUnasked(
+  private Optional<Identity> continueWithoutDatabase(
       String refresh, HttpServletRequest request, HttpServletResponse response) {
     return SessionCookies.ACCESS
         .read(request)
-        .flatMap(tokens::verifyEnded)
-        .filter(shown -> shown.renewal().equals(Renewal.digest(refresh)))
-        .flatMap(shown -> goOn(new Renewal.Renewed(shown.session(), refresh), request, response));
+        .flatMap(tokens::verifyAllowingExpired)
+        .filter(shown -> shown.renewal().equals(SessionRenewal.digest(refresh)))
+        .flatMap(shown -> continueSession(new SessionRenewal.Renewed(shown.session(), refresh), request, response));
   }
 
-  private Optional<Identity> goOn(
-      Renewal.Renewed on, HttpServletRequest request, HttpServletResponse response) {
+  private Optional<Identity> continueSession(
+      SessionRenewal.Renewed on, HttpServletRequest request, HttpServletResponse response) {
     Optional<Identity> who = current(on.session());
     who.ifPresent(person -> write(on, person, request, response));
     return who;
   }
 
   private Optional<Identity> current(Session session) {
-    return sessions.ended(session.id())
+    return sessionService.isRevoked(session.id())
         ? Optional.empty()
-        : identities.current(session.person(), session.stamp()).map(who -> who.by(session));
+        : identityResolver.current(session.person(), session.stamp()).map(who -> who.withSession(session));
   }
 
   /** Begins a session and sets its cookies. */
   void begin(Identity person, HttpServletRequest request, HttpServletResponse response) {
-    write(sessions.begin(person, BrowserNames.client(request)), person, request, response);
+    write(sessionService.begin(person, BrowserNames.client(request)), person, request, response);
   }
 
   /**
@@ -121,23 +121,23 @@ public class BrowserSessions {
    *
    * @param life the maximum session lifetime
    */
-  public void beginVouched(
+  public void beginExternal(
       Identity person,
       Duration life,
-      @Nullable Origin origin,
+      @Nullable OidcSession oidcSession,
       HttpServletRequest request,
       HttpServletResponse response) {
-    Client client = BrowserNames.client(request);
-    write(sessions.beginVouched(person, life, origin, client), person, request, response);
+    SessionClient client = BrowserNames.client(request);
+    write(sessionService.beginExternal(person, life, oidcSession, client), person, request, response);
   }
 
   private void write(
-      Renewal.Renewed on,
+      SessionRenewal.Renewed on,
       Identity person,
       HttpServletRequest request,
       HttpServletResponse response) {
     Duration left = Duration.between(time.now(), on.session().ends());
-    String access = tokens.issue(new Tokens.Payload(on.session(), on.digest()), Groups.of(person));
+    String access = tokens.issue(new AccessTokens.Payload(on.session(), on.digest()), Groups.of(person));
     SessionCookies.ACCESS.write(request, response, access, left);
     SessionCookies.REFRESH.write(request, response, on.refreshToken(), left);
   }
@@ -146,7 +146,7 @@ public class BrowserSessions {
   void end(HttpServletRequest request, HttpServletResponse response) {
     RequestIdentity.in(request)
         .flatMap(who -> Optional.ofNullable(who.session()))
-        .ifPresent(sessions::end);
+        .ifPresent(sessionService::end);
     SessionCookies.ACCESS.remove(request, response);
     SessionCookies.REFRESH.remove(request, response);
     SessionCookies.SCREEN.remove(request, response);
@@ -186,8 +186,8 @@ public class BrowserSessions {
 
     private BrowserNames() {}
 
-    static Client client(HttpServletRequest request) {
-      return new Client(request.getRemoteAddr(), name(request.getHeader("User-Agent")));
+    static SessionClient client(HttpServletRequest request) {
+      return new SessionClient(request.getRemoteAddr(), name(request.getHeader("User-Agent")));
     }
 
     /** Returns a name of at most about 50 characters. */

@@ -12,12 +12,12 @@ public final class RequestIdentity {
   private static final String ATTRIBUTE = RequestIdentity.class.getName();
 
   /** Carries the identity to WebSockets, which outlive the request. */
-  private static final class Proved extends CallerPrincipal {
+  private static final class IdentityPrincipal extends CallerPrincipal {
     private static final long serialVersionUID = 1;
 
     private final transient Identity who;
 
-    private Proved(Identity who) {
+    private IdentityPrincipal(Identity who) {
       super(who.principal());
       this.who = who;
     }
@@ -26,9 +26,9 @@ public final class RequestIdentity {
   private RequestIdentity() {}
 
   /** Attaches the identity and returns its container principal. */
-  static CallerPrincipal as(Identity who, HttpServletRequest request) {
+  static CallerPrincipal attach(Identity who, HttpServletRequest request) {
     request.setAttribute(ATTRIBUTE, who);
-    return new Proved(who);
+    return new IdentityPrincipal(who);
   }
 
   /** Returns the request's identity, or empty on a public path. */
@@ -37,7 +37,7 @@ public final class RequestIdentity {
   }
 
   /** Returns the identity as of authentication, or empty if the container created the principal. */
-  public static Optional<Identity> behind(@Nullable Principal principal) {
-    return principal instanceof Proved proved ? Optional.of(proved.who) : Optional.empty();
+  public static Optional<Identity> fromPrincipal(@Nullable Principal principal) {
+    return principal instanceof IdentityPrincipal identityPrincipal ? Optional.of(identityPrincipal.who) : Optional.empty();
   }
 }

@@ -18,7 +18,7 @@ public class SecurityHeaders extends HttpFilter {
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    Pages page = Pages.asked(request);
+    PageType page = PageType.of(request);
     response.setHeader("Content-Security-Policy", page.policy());
     response.setHeader("X-Content-Type-Options", "nosniff");
     response.setHeader("X-Frame-Options", "DENY");
@@ -36,10 +36,10 @@ public class SecurityHeaders extends HttpFilter {
    * Script chunks have content-hashed names and are immutable. Other assets are revalidated each
    * time.
    */
-  private static String caching(HttpServletRequest request, Pages page) {
+  private static String caching(HttpServletRequest request, PageType page) {
     if (request.getRequestURI().startsWith(request.getContextPath() + "/assets/part-")) {
       return "max-age=31536000, immutable";
     }
-    return page == Pages.FACES ? "no-store" : "no-cache";
+    return page == PageType.FACES ? "no-store" : "no-cache";
   }
 }

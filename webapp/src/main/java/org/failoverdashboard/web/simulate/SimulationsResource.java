@@ -17,9 +17,9 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.web.access.Caller;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Simulate")
 @ApplicationScoped
 public class SimulationsResource {
-  @Inject private Simulations simulations;
+  @Inject private FaultSimulationService simulationService;
   @Inject private Caller caller;
   @Context private UriInfo uri;
 
@@ -52,11 +52,11 @@ public class SimulationsResource {
   @Operation(summary = "List running simulations, newest first")
   @APIResponse(responseCode = "200", description = "The running simulations")
   public Running running() {
-    Visible visible = caller.visible();
+    VisibleClusters visibleClusters = caller.visible();
     return new Running(
-        simulations.running().stream()
+        simulationService.running().stream()
             .map(SimulationItem::of)
-            .flatMap(one -> one.seenBy(visible).stream())
+            .flatMap(one -> one.seenBy(visibleClusters).stream())
             .toList());
   }
 
@@ -74,7 +74,7 @@ public class SimulationsResource {
       throw new InvalidInputException(
           "", "The request has no body; send fault, target, duration_s and reason.");
     }
-    SimulationItem begun = SimulationItem.of(simulations.start(form, person()));
+    SimulationItem begun = SimulationItem.of(simulationService.start(form, person()));
     return Response.created(uri.getAbsolutePathBuilder().path(begun.id().toString()).build())
         .entity(begun)
         .build();
@@ -84,7 +84,7 @@ public class SimulationsResource {
   @Operation(summary = "Stop all simulations")
   @APIResponse(responseCode = "200", description = "The number of stopped simulations")
   public Ended stopAll() {
-    return new Ended(simulations.stopAll(person()));
+    return new Ended(simulationService.stopAll(person()));
   }
 
   @DELETE
@@ -92,7 +92,7 @@ public class SimulationsResource {
   @Operation(summary = "Stop a simulation")
   @APIResponse(responseCode = "204", description = "Stopped")
   public void stop(@PathParam("id") String id) {
-    simulations.stop(PathIds.uuid("id", "a simulation's", id), person());
+    simulationService.stop(PathIds.uuid("id", "a simulation's", id), person());
   }
 
   private Actor person() {

@@ -22,12 +22,12 @@ public class ControlDatabaseState implements ControlDatabase {
   }
 
   @Override
-  public void answered() {
+  public void reportAvailable() {
     become(before -> migrated(before) ? ANSWERS : before);
   }
 
   @Override
-  public void silent(String reason) {
+  public void reportUnavailable(String reason) {
     become(before -> migrated(before) ? new Status(State.UNREACHABLE, reason) : before);
   }
 

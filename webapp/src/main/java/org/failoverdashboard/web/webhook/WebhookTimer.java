@@ -22,9 +22,9 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.events.Subscriptions;
+import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
 
 /** Periodically delivers selected events to the webhook, if one is configured. */
 @Singleton
@@ -38,7 +38,7 @@ public class WebhookTimer {
   /** In how many turns another try makes sense. */
   private static final int PAUSE = 10;
 
-  @Inject private Subscriptions subscriptions;
+  @Inject private EventSubscriptions subscriptions;
   @Inject private ControlDatabase database;
   @Inject private ObjectMapper json;
   @Resource private TimerService timers;
@@ -64,13 +64,13 @@ public class WebhookTimer {
               + "operation.awaits_approval,cluster.switchover_called_off")
   private Set<String> types;
 
-  private Optional<Webhook> webhook = Optional.empty();
+  private Optional<EventWebhook> webhook = Optional.empty();
   private int pause;
 
   @PostConstruct
   void start() {
-    SSLContext tls = Authorities.known(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
-    webhook = address.map(uri -> new Webhook(uri, authorization.orElse(null), tls, json));
+    SSLContext tls = TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
+    webhook = address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, json));
     if (webhook.isPresent()) {
       timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("webhook", false));
     }
@@ -85,9 +85,9 @@ public class WebhookTimer {
     }
   }
 
-  private void deliver(Webhook one) {
+  private void deliver(EventWebhook one) {
     try {
-      subscriptions.deliver("webhook", types, event -> one.take(event) || isLater());
+      subscriptions.deliver("webhook", types, event -> one.accept(event) || isLater());
     } catch (HistoryUnavailableException away) {
       LOG.log(Level.DEBUG, "Webhook delivery is waiting for the control database", away);
     }

@@ -36,8 +36,8 @@ public final class InventoryYaml {
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
-  private static final ObjectReader READER = YAML.readerFor(Document.class);
-  private static final ObjectWriter WRITER = YAML.writerFor(Document.class);
+  private static final ObjectReader READER = YAML.readerFor(ConfigurationDocument.class);
+  private static final ObjectWriter WRITER = YAML.writerFor(ConfigurationDocument.class);
 
   private InventoryYaml() {}
 
@@ -60,19 +60,19 @@ public final class InventoryYaml {
    * @throws JsonProcessingException when it is not YAML, or not an inventory
    * @throws InvalidInputException when it uses anchors, or holds what no eye sees
    */
-  public static Document read(String document) throws IOException {
-    String text = Blanks.mended(document);
+  public static ConfigurationDocument read(String document) throws IOException {
+    String text = Whitespace.normalize(document);
     try {
-      return isEmpty(text) ? new Document(null, null, null) : READER.readValue(text);
+      return isEmpty(text) ? new ConfigurationDocument(null, null, null) : READER.readValue(text);
     } catch (UnrecognizedPropertyException unknown) {
       // Where a no-break space follows the colon, the value belongs to the key.
       int line = unknown.getLocation().getLineNr();
-      refuse(Blanks.unseen("\n".repeat(line - 1) + unknown.getPropertyName()));
+      refuse(Whitespace.unseen("\n".repeat(line - 1) + unknown.getPropertyName()));
       throw unknown;
     } catch (MismatchedInputException misunderstood) {
       throw misunderstood;
     } catch (JsonProcessingException unreadable) {
-      refuse(Blanks.unseen(text));
+      refuse(Whitespace.unseen(text));
       throw unreadable;
     }
   }
@@ -83,7 +83,7 @@ public final class InventoryYaml {
     });
   }
 
-  static byte[] write(Document form) throws JsonProcessingException {
+  static byte[] write(ConfigurationDocument form) throws JsonProcessingException {
     return WRITER.writeValueAsBytes(form);
   }
 
@@ -107,7 +107,7 @@ public final class InventoryYaml {
         }
         if (token == JsonToken.VALUE_STRING
             && "password".equals(parser.currentName())
-            && Blanks.isInQuotes(parser.getText())
+            && Whitespace.isInQuotes(parser.getText())
             && characters[(int) parser.currentTokenLocation().getCharOffset()]
                 == parser.getText().codePointAt(0)) {
           int line = parser.currentTokenLocation().getLineNr();
@@ -143,7 +143,7 @@ public final class InventoryYaml {
    * Normalizes tabs and no-break spaces, which YAML does not accept as indentation (YAML 1.2, 5.5
    * and 6.1). They are replaced only at the start of a line and after a key, never inside a value.
    */
-  private static final class Blanks {
+  private static final class Whitespace {
     private static final char NO_BREAK = '\u00A0';
     private static final Pattern STRUCTURE =
         Pattern.compile("^[\\t \u00A0]*(?:-[\\t \u00A0]+)*(?:[A-Za-z_]+:[\\t \u00A0]+)?");
@@ -152,9 +152,9 @@ public final class InventoryYaml {
     private static final Pattern QUOTED =
         Pattern.compile("(?s)[\u2018-\u201F\u00AB].*[\u2018-\u201F\u00BB]");
 
-    private Blanks() {}
+    private Whitespace() {}
 
-    static String mended(String text) {
+    static String normalize(String text) {
       if (text.indexOf('\t') < 0 && text.indexOf(NO_BREAK) < 0) {
         return text;
       }

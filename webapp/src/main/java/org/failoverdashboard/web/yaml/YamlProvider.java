@@ -17,36 +17,36 @@ import java.lang.reflect.Type;
 @Provider
 @Consumes({YamlProvider.YAML, "application/x-yaml", "text/yaml"})
 @Produces(YamlProvider.YAML)
-public class YamlProvider implements MessageBodyReader<Document>, MessageBodyWriter<Document> {
+public class YamlProvider implements MessageBodyReader<ConfigurationDocument>, MessageBodyWriter<ConfigurationDocument> {
   public static final String YAML = "application/yaml";
 
   @Override
   public boolean isReadable(
       Class<?> type, Type generic, Annotation[] annotations, MediaType mediaType) {
-    return type == Document.class;
+    return type == ConfigurationDocument.class;
   }
 
   @Override
-  public Document readFrom(
-      Class<Document> type,
+  public ConfigurationDocument readFrom(
+      Class<ConfigurationDocument> type,
       Type generic,
       Annotation[] annotations,
       MediaType mediaType,
       MultivaluedMap<String, String> headers,
       InputStream body)
       throws IOException {
-    return InventoryYaml.read(DocumentText.of(body.readAllBytes()));
+    return InventoryYaml.read(DocumentDecoder.of(body.readAllBytes()));
   }
 
   @Override
   public boolean isWriteable(
       Class<?> type, Type generic, Annotation[] annotations, MediaType mediaType) {
-    return type == Document.class;
+    return type == ConfigurationDocument.class;
   }
 
   @Override
   public void writeTo(
-      Document form,
+      ConfigurationDocument form,
       Class<?> type,
       Type generic,
       Annotation[] annotations,

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.web.access.AccessRule.Way;
+import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.rest.PathAliases;
 import org.junit.jupiter.api.Test;
 
@@ -33,14 +33,14 @@ class AccessDocumentTest {
   }
 
   private static String tables() {
-    return Arrays.stream(Way.values())
+    return Arrays.stream(EntryPointType.values())
         .map(AccessDocumentTest::table)
         .collect(Collectors.joining("\n"));
   }
 
-  private static String table(Way way) {
+  private static String table(EntryPointType entryPointType) {
     String title =
-        switch (way) {
+        switch (entryPointType) {
           case REST -> "REST, below `/api/v1`";
           case PAGE -> "Pages and documents";
           case ACTION -> "Forms";
@@ -51,12 +51,12 @@ class AccessDocumentTest {
                 "### " + title + "\n",
                 "| operation | viewer | operator | admin | auditor | per-cluster role |",
                 "|---|---|---|---|---|---|"),
-            Operations.all().stream().filter(row -> row.way() == way).map(AccessDocumentTest::row))
+            PermissionTable.all().stream().filter(row -> row.way() == entryPointType).map(AccessDocumentTest::row))
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
   private static String name(AccessRule row) {
-    if (row.way() != Way.REST) {
+    if (row.way() != EntryPointType.REST) {
       return row.name();
     }
     int path = row.name().indexOf('/');

@@ -2,7 +2,7 @@ package org.failoverdashboard.web.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
@@ -20,17 +20,17 @@ final class AccessEventsIT {
         execute function kill_between()\
       """;
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Visitor admin = new Staff(program).admin();
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Visitor admin = new Staff(dashboardServer).admin();
 
   @BeforeEach
   void killBetween() {
-    Programs.control(program).execute(KILL);
+    Programs.control(dashboardServer).execute(KILL);
   }
 
   @AfterEach
   void killNoMore() {
-    Programs.control(program).execute("drop function if exists kill_between() cascade");
+    Programs.control(dashboardServer).execute("drop function if exists kill_between() cascade");
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.spec.SecretKeySpec;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jws.JsonWebSignature;
@@ -29,8 +29,8 @@ final class AttacksIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final int SERVER_ERROR = 500;
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Visitor admin = new Staff(program).admin();
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Visitor admin = new Staff(dashboardServer).admin();
 
   @ParameterizedTest
   @ValueSource(
@@ -47,7 +47,7 @@ final class AttacksIT {
     Visitor forger =
         new Visitor(
             "forger",
-            program.uri(),
+            dashboardServer.uri(),
             "Bearer " + base64(header) + "." + base64(claims) + "." + base64("signature"));
 
     assertThat(forger.rest("GET", "/me", "").statusCode()).isEqualTo(401);
@@ -56,7 +56,7 @@ final class AttacksIT {
   /** Everybody can read the public key: it must not do as a secret. */
   @Test
   void aTokenSignedWithWhatIsPublishedIsNoIdentity() throws Exception {
-    String published = Visitor.nobody(program.uri()).page("/.well-known/jwks.json").body();
+    String published = Visitor.nobody(dashboardServer.uri()).page("/.well-known/jwks.json").body();
     var key = new JsonWebKeySet(published).getJsonWebKeys().getFirst();
     JsonWebSignature token = new JsonWebSignature();
     token.setAlgorithmHeaderValue("HS256");
@@ -66,7 +66,7 @@ final class AttacksIT {
         "{\"iss\":\"failover-dashboard\",\"aud\":\"failover-dashboard\",\"sub\":\"admin\","
             + "\"stamp\":0,\"exp\":4102444800}");
     Visitor forger =
-        new Visitor("forger", program.uri(), "Bearer " + token.getCompactSerialization());
+        new Visitor("forger", dashboardServer.uri(), "Bearer " + token.getCompactSerialization());
 
     assertThat(forger.rest("GET", "/me", "").statusCode()).isEqualTo(401);
   }
@@ -85,7 +85,7 @@ final class AttacksIT {
         "/jakarta.faces.resource/..%2f..%2fetc%2fpasswd.xhtml"
       })
   void nobodyReadsWhatIsNotForThem(String path) throws Exception {
-    HttpResponse<String> answer = Visitor.nobody(program.uri()).page(path);
+    HttpResponse<String> answer = Visitor.nobody(dashboardServer.uri()).page(path);
 
     assertThat(answer.statusCode()).isNotEqualTo(200).isLessThan(SERVER_ERROR);
     assertThat(answer.body()).doesNotContain("<web-app", "root:x:", "\"clusters\"");
@@ -144,7 +144,7 @@ final class AttacksIT {
 
   /** What is answered to a form of which nothing but its headers is sent. */
   private int announced(String method, String path, String... headers) throws IOException {
-    try (RawConnection connection = new RawConnection(program.uri())) {
+    try (RawConnection connection = new RawConnection(dashboardServer.uri())) {
       return connection
           .say(method + " " + path + " HTTP/1.1", "Host: localhost", "Accept: text/html")
           .say("Content-Type: application/x-www-form-urlencoded")
@@ -159,7 +159,7 @@ final class AttacksIT {
   void nobodyTellsTheProgramAnotherName() throws Exception {
     HttpResponse<String> answer =
         HTTP.send(
-            HttpRequest.newBuilder(program.uri().resolve("/incidents"))
+            HttpRequest.newBuilder(dashboardServer.uri().resolve("/incidents"))
                 .header("$WSSN", "elsewhere.example.com")
                 .header("$WSSP", "444")
                 .header("$WSSC", "https")
@@ -173,7 +173,7 @@ final class AttacksIT {
 
   private int imported(String type, String document) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(program.uri() + "/api/v1/inventory/import?dry_run=true"))
+        HttpRequest.newBuilder(URI.create(dashboardServer.uri() + "/api/v1/inventory/import?dry_run=true"))
             .header("Authorization", Objects.requireNonNull(admin.authorization()))
             .header("Content-Type", type)
             .POST(BodyPublishers.ofString(document))
@@ -203,7 +203,7 @@ final class AttacksIT {
   @Test
   void theAddressAfterSigningInIsOneOfOurs() throws Exception {
     HttpResponse<String> answer =
-        Visitor.nobody(program.uri())
+        Visitor.nobody(dashboardServer.uri())
             .page("/login.xhtml?next=%2F%2Felsewhere.example%2F%0d%0aSet-Cookie:%20a=b");
 
     assertThat(answer.body()).doesNotContain("elsewhere.example");
@@ -217,7 +217,7 @@ final class AttacksIT {
                 .header("Authorization", Objects.requireNonNull(admin.authorization()))
                 .header("Origin", "https://elsewhere.example")
                 .buildAsync(
-                    URI.create(program.uri().toString().replace("http", "ws") + "/ws/v1/live"),
+                    URI.create(dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"),
                     new WebSocket.Listener() {})
                 .get(20, TimeUnit.SECONDS))
         .hasMessageContaining("WebSocketHandshakeException");

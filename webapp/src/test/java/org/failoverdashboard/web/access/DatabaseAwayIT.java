@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.web.Programs;
-import org.failoverdashboard.web.access.AccessRule.Way;
+import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -45,20 +45,20 @@ final class DatabaseAwayIT {
       """;
 
   private final RunningSystem system = RunningSystem.get();
-  private final Program program = start();
-  private final PostgresServer database = Objects.requireNonNull(program.database());
-  private final Staff staff = new Staff(program);
+  private final DashboardServer dashboardServer = start();
+  private final PostgresServer database = Objects.requireNonNull(dashboardServer.database());
+  private final Staff staff = new Staff(dashboardServer);
   private final Visitor admin = staff.admin();
-  private final Browser jane = new Browser(program.uri());
+  private final Browser jane = new Browser(dashboardServer.uri());
 
-  private Program start() {
-    return Program.start(
+  private DashboardServer start() {
+    return DashboardServer.start(
         Programs.fresh(system.directory("database-away"), Map.of()), system.time());
   }
 
   @BeforeAll
   void someoneIsSignedIn() throws Exception {
-    program.awaitReady();
+    dashboardServer.awaitReady();
     HttpResponse<String> stored =
         admin.rest("POST", "/inventory/import?dry_run=false&check=false", INVENTORY);
     assertThat(stored.statusCode()).as(stored.body()).isEqualTo(200);
@@ -68,7 +68,7 @@ final class DatabaseAwayIT {
 
   @AfterAll
   void end() {
-    program.kill();
+    dashboardServer.kill();
   }
 
   @AfterEach
@@ -88,10 +88,10 @@ final class DatabaseAwayIT {
     stop();
 
     seesTheDashboard(jane);
-    Browser another = new Browser(program.uri());
+    Browser another = new Browser(dashboardServer.uri());
     another.signIn("away.jane", Staff.OWN);
     seesTheDashboard(another);
-    Browser stranger = new Browser(program.uri());
+    Browser stranger = new Browser(dashboardServer.uri());
     assertThat(stranger.signIn("away.jane", "wrong and long enough").statusCode()).isEqualTo(200);
     assertThat(stranger.get("/api/v1/me").statusCode()).isEqualTo(401);
     assertThat(jane.listen().first().get(20, TimeUnit.SECONDS)).contains("snapshot");
@@ -102,8 +102,8 @@ final class DatabaseAwayIT {
     stop();
 
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : Operations.all()) {
-      if (row.way() == Way.REST) {
+    for (AccessRule row : PermissionTable.all()) {
+      if (row.way() == EntryPointType.REST) {
         String[] parts = row.name().split(" ", -1);
         HttpResponse<String> answer = admin.rest(parts[0], there(parts[1]), "{}");
         softly
@@ -120,8 +120,8 @@ final class DatabaseAwayIT {
     stop();
 
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : Operations.all()) {
-      if (row.way() == Way.PAGE) {
+    for (AccessRule row : PermissionTable.all()) {
+      if (row.way() == EntryPointType.PAGE) {
         String path = there(row.name().replace("/**", "/openapi.json"));
         HttpResponse<String> answer = admin.page(path);
         softly

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.web.access.AccessRule.Way;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,9 @@ final class EveryCellIT {
 
   @BeforeAll
   static void everyRole() throws Exception {
-    Program program = RunningSystem.get().program().program();
-    staff = new Staff(program);
-    nobody = Visitor.nobody(program.uri());
+    DashboardServer dashboardServer = RunningSystem.get().program().program();
+    staff = new Staff(dashboardServer);
+    nobody = Visitor.nobody(dashboardServer.uri());
     for (Role role : Role.values()) {
       people.put(role, staff.employ("cell." + role.word(), role.word()));
     }
@@ -46,7 +46,7 @@ final class EveryCellIT {
   @Test
   void restAllowsExactlyTheListedRoles() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : rows(Way.REST)) {
+    for (AccessRule row : rows(EntryPointType.REST)) {
       softly.assertThat(rest(nobody, row)).as(row.name()).isEqualTo(UNAUTHENTICATED);
       softly
           .assertThat(rest(powerless, row) == FORBIDDEN)
@@ -66,7 +66,7 @@ final class EveryCellIT {
   @Test
   void pagesAllowExactlyTheListedRoles() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : rows(Way.PAGE)) {
+    for (AccessRule row : rows(EntryPointType.PAGE)) {
       String path = row.name().replace("/**", "/openapi.json").replace("{}", "new");
       softly.assertThat(nobody.page(path).statusCode()).as(path).isIn(302, UNAUTHENTICATED);
       softly
@@ -116,7 +116,7 @@ final class EveryCellIT {
   /** Who may not press it. */
   private static List<Visitor> others(FormButton button) {
     AccessRule row =
-        Operations.action(button.action())
+        PermissionTable.action(button.action())
             .orElseThrow(() -> new AssertionError("The table has no row for " + button));
     return Stream.concat(
             Stream.of(powerless),
@@ -254,7 +254,7 @@ final class EveryCellIT {
     return who.rest(method, path, "{}").statusCode();
   }
 
-  private static Iterable<AccessRule> rows(Way way) {
-    return Operations.all().stream().filter(row -> row.way() == way).toList();
+  private static Iterable<AccessRule> rows(EntryPointType entryPointType) {
+    return PermissionTable.all().stream().filter(row -> row.way() == entryPointType).toList();
   }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,8 +18,8 @@ final class FormsIT {
   private static final String NODE = "/clusters/catalog/nodes/catalog-us-west-2";
   private static final String PAGE = "/inventory" + NODE;
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Staff staff = new Staff(program);
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Staff staff = new Staff(dashboardServer);
   private final Visitor admin = staff.admin();
 
   @Test
@@ -87,7 +87,7 @@ final class FormsIT {
   void aSubmissionWithAnExpiredTokenRedirectsToSignIn() throws Exception {
     FacesForm form = form().with("form:priority", "9").pressed("save");
 
-    HttpResponse<String> asked = Visitor.nobody(program.uri()).browse(form);
+    HttpResponse<String> asked = Visitor.nobody(dashboardServer.uri()).browse(form);
 
     assertThat(asked.statusCode()).isEqualTo(302);
     assertThat(asked.headers().firstValue("Location").orElse(""))
@@ -96,7 +96,7 @@ final class FormsIT {
 
   @Test
   void signInRejectsAMissingNonceOrForgedViewState() throws Exception {
-    Visitor nobody = Visitor.nobody(program.uri());
+    Visitor nobody = Visitor.nobody(dashboardServer.uri());
     FacesForm login = FacesForm.of(nobody.page("/login.xhtml").body()).pressed("enter");
     assertThat(nobody.send(login.without(FacesForm.NONCE)).statusCode()).isEqualTo(400);
     assertThat(nobody.page("/login.xhtml?jakarta.faces.ViewState=x").statusCode()).isEqualTo(400);

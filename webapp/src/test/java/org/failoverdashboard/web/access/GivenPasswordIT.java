@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
@@ -14,8 +14,8 @@ final class GivenPasswordIT {
   private static final String NAME = "given.jane";
   private static final String ADVICE = "Your temporary password has expired";
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Staff staff = new Staff(program);
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Staff staff = new Staff(dashboardServer);
 
   @Test
   void anExpiredTemporaryPasswordIsRejectedUntilReset() throws Exception {
@@ -27,7 +27,7 @@ final class GivenPasswordIT {
     String refused = RunningSystem.get().await("that it has expired", () -> refused(jane));
 
     assertThat(refused).contains("urn:failover:problem:password-expired", ADVICE);
-    Browser browser = new Browser(program.uri());
+    Browser browser = new Browser(dashboardServer.uri());
     assertThat(browser.signIn(NAME, Staff.GIVEN).body()).contains(ADVICE);
     assertThat(browser.isSignedIn()).isFalse();
     assertThat(staff.admin().page("/access").body()).contains("temporary password expired");
@@ -60,6 +60,6 @@ final class GivenPasswordIT {
   private void givenLongAgo() {
     String earlier =
         "update person set password_ends_at = password_ends_at - interval '8 days' where name = ?";
-    assertThat(Programs.control(program).update(earlier, NAME)).isEqualTo(1);
+    assertThat(Programs.control(dashboardServer).update(earlier, NAME)).isEqualTo(1);
   }
 }

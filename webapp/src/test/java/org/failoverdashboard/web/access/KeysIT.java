@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 final class KeysIT {
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Visitor admin = new Staff(program).admin();
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Visitor admin = new Staff(dashboardServer).admin();
   private String id = "";
   private String secret = "";
 
@@ -116,7 +116,7 @@ final class KeysIT {
   }
 
   private Visitor by(String key) {
-    return new Visitor("key", program.uri(), "Bearer " + key);
+    return new Visitor("key", dashboardServer.uri(), "Bearer " + key);
   }
 
   private static int status(Visitor who, String method, String path) throws Exception {

@@ -9,7 +9,7 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 
@@ -18,8 +18,8 @@ final class LockOutIT {
   private static final int GUESSES = 12;
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Staff staff = new Staff(program);
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Staff staff = new Staff(dashboardServer);
 
   @Test
   void whoGuessesWaitsLongerAndLongerWhetherOrNotTheNameIsSomebodys() throws Exception {
@@ -63,7 +63,7 @@ final class LockOutIT {
   @Test
   void aWrongPasswordOfSomebodyIsRememberedWithNameAndAddress() throws Exception {
     staff.employ("guessed.once", "viewer");
-    Visitor guesser = Visitor.of("guessed.once", "wrong", program.uri());
+    Visitor guesser = Visitor.of("guessed.once", "wrong", dashboardServer.uri());
 
     assertThat(guesser.rest("GET", "/me", "").body()).contains("Wrong name or password");
 
@@ -112,7 +112,7 @@ final class LockOutIT {
   private List<Integer> guess(String name) throws Exception {
     List<Integer> answers = new ArrayList<>();
     for (int i = 0; i < GUESSES; i++) {
-      Visitor guessing = Visitor.of(name, "wrong " + i, program.uri());
+      Visitor guessing = Visitor.of(name, "wrong " + i, dashboardServer.uri());
       answers.add(guessing.rest("GET", "/me", "").statusCode());
     }
     return answers;

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Base64;
 import java.util.Optional;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.elsewhere.OtherServer;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -26,8 +26,8 @@ final class MicroProfileJwtIT {
   private static final String OPERATED = "operated";
 
   private final RunningSystem system = RunningSystem.get();
-  private final Program program = system.program().program();
-  private final Staff staff = new Staff(program);
+  private final DashboardServer dashboardServer = system.program().program();
+  private final Staff staff = new Staff(dashboardServer);
   private final OtherServer other;
 
   MicroProfileJwtIT() throws IOException {
@@ -102,7 +102,7 @@ final class MicroProfileJwtIT {
   }
 
   private String signedIn(String name, String password) throws IOException, InterruptedException {
-    Browser browser = new Browser(program.uri());
+    Browser browser = new Browser(dashboardServer.uri());
     browser.signIn(name, password);
     assertThat(browser.isSignedIn()).isTrue();
     return browser.cookie(Browser.ACCESS);
@@ -142,14 +142,14 @@ final class MicroProfileJwtIT {
   }
 
   private String published() throws IOException, InterruptedException {
-    return new Browser(program.uri()).get(keys().getPath()).body();
+    return new Browser(dashboardServer.uri()).get(keys().getPath()).body();
   }
 
   private URI keys() {
-    return program.uri().resolve("/.well-known/jwks.json");
+    return dashboardServer.uri().resolve("/.well-known/jwks.json");
   }
 
   private void control(String change) {
-    assertThat(Programs.control(program).update(change)).isEqualTo(1);
+    assertThat(Programs.control(dashboardServer).update(change)).isEqualTo(1);
   }
 }

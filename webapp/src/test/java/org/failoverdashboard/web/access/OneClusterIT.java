@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.web.access.AccessRule.Reach;
-import org.failoverdashboard.web.access.AccessRule.Way;
+import org.failoverdashboard.web.access.AccessRule.RoleScope;
+import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -70,7 +70,7 @@ final class OneClusterIT {
   @Test
   void allThatRestAnswersWithIsOfThatCluster() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : parts(Way.REST)) {
+    for (AccessRule row : parts(EntryPointType.REST)) {
       String path = row.name().substring("GET ".length());
       var answer = who(row).rest("GET", path, "");
 
@@ -133,7 +133,7 @@ final class OneClusterIT {
   @Test
   void pagesShowNothingOfAnother() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : parts(Way.PAGE)) {
+    for (AccessRule row : parts(EntryPointType.PAGE)) {
       var answer = who(row).page(row.name().replace("/**", "/openapi.json"));
       softly.assertThat(answer.statusCode()).as(row.name()).isNotEqualTo(403);
       boolean documents = row.name().contains("openapi") || row.name().contains("webjars");
@@ -182,9 +182,9 @@ final class OneClusterIT {
     return row.may().contains(Role.AUDITOR) ? auditor : operator;
   }
 
-  private static List<AccessRule> parts(Way way) {
-    return Operations.all().stream()
-        .filter(row -> row.way() == way && row.reach() == Reach.PART && !row.name().contains("{}"))
+  private static List<AccessRule> parts(EntryPointType entryPointType) {
+    return PermissionTable.all().stream()
+        .filter(row -> row.way() == entryPointType && row.reach() == RoleScope.PART && !row.name().contains("{}"))
         .toList();
   }
 

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,10 +22,10 @@ final class OwnSessionsIT {
   private static final String SESSIONS = "/api/v1/me/sessions";
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Staff staff = new Staff(program);
-  private final Browser here = new Browser(program.uri());
-  private final Browser elsewhere = new Browser(program.uri());
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Staff staff = new Staff(dashboardServer);
+  private final Browser here = new Browser(dashboardServer.uri());
+  private final Browser elsewhere = new Browser(dashboardServer.uri());
 
   @BeforeEach
   void signIn() throws Exception {
@@ -59,7 +59,7 @@ final class OwnSessionsIT {
   void sessionsOfOtherUsersAreInaccessible() throws Exception {
     String janes = sessions(here).get(0).get("id").asText();
     staff.employ("own.john", "admin");
-    Browser john = new Browser(program.uri());
+    Browser john = new Browser(dashboardServer.uri());
     john.signIn("own.john", Staff.OWN);
 
     assertThat(sessions(john)).hasSize(1);
@@ -82,8 +82,8 @@ final class OwnSessionsIT {
 
   @Test
   void theAdministratorOfTheConfigurationSeesTheirsToo() throws Exception {
-    Browser admin = new Browser(program.uri());
-    admin.signIn("admin", program.adminPassword());
+    Browser admin = new Browser(dashboardServer.uri());
+    admin.signIn("admin", dashboardServer.adminPassword());
 
     String id = sessions(admin).get(0).get("id").asText();
     assertThat(admin.delete(SESSIONS + "/" + id).statusCode()).isEqualTo(204);
@@ -124,14 +124,14 @@ final class OwnSessionsIT {
   private boolean usedNow() {
     String recent =
         "select used_at > now() - interval '5 minutes' from person_session where id = '%s'";
-    return Programs.control(program).holds(recent.formatted(id(here)));
+    return Programs.control(dashboardServer).holds(recent.formatted(id(here)));
   }
 
   private void usedLast(Browser browser, String ago) {
     String earlier =
         "update person_session set used_at = now() - cast(? as interval)"
             + " where id = cast(? as uuid)";
-    assertThat(Programs.control(program).update(earlier, ago, id(browser))).isEqualTo(1);
+    assertThat(Programs.control(dashboardServer).update(earlier, ago, id(browser))).isEqualTo(1);
   }
 
   private static String id(Browser browser) {

@@ -10,10 +10,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.embedded.ControlServer;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -35,11 +35,11 @@ final class ReplacedKeyIT {
 
   private final RunningSystem system = RunningSystem.get();
   private final Path directory = system.directory("replaced-key");
-  private final ProgramSettings settings = Programs.keepingData(directory, Map.of());
+  private final DashboardServerSettings settings = Programs.keepingData(directory, Map.of());
 
   @Test
   void nobodyIsSignedOutAndEveryPasswordIsStillKnown() throws Exception {
-    Program before = Program.start(settings, system.time());
+    DashboardServer before = DashboardServer.start(settings, system.time());
     Browser jane = new Browser(before.uri());
     Browser away = new Browser(before.uri());
     try {
@@ -55,9 +55,9 @@ final class ReplacedKeyIT {
       before.close();
     }
 
-    ProgramSecrets secrets = replaced();
+    InstallationSecrets secrets = replaced();
 
-    Program after = Program.start(settings, system.time());
+    DashboardServer after = DashboardServer.start(settings, system.time());
     try {
       after.awaitReady();
       assertThat(jane.get("/api/v1/me").body()).contains("kept.jane");
@@ -72,23 +72,23 @@ final class ReplacedKeyIT {
   }
 
   /** As {@code ./failover rotate-key} does it. */
-  private ProgramSecrets replaced() throws SQLException {
-    ProgramSecrets secrets = ProgramSecrets.withNewKey(directory);
+  private InstallationSecrets replaced() throws SQLException {
+    InstallationSecrets secrets = InstallationSecrets.withNewKey(directory);
     String previous = String.valueOf(secrets.previousKey());
-    try (ControlServer control = ControlServer.open(settings, system.time())) {
-      SecretTools.reseal(control.dataSource(), secrets.secretKey(), previous, false);
+    try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, system.time())) {
+      SecretTools.reencrypt(control.dataSource(), secrets.secretKey(), previous, false);
     }
-    ProgramSecrets.keyReplaced(directory, system.time().now());
+    InstallationSecrets.keyReplaced(directory, system.time().now());
     return secrets;
   }
 
   private String passwordUnder(String key) throws SQLException {
-    try (ControlServer control = ControlServer.open(settings, system.time());
+    try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, system.time());
         Connection connection = control.dataSource().getConnection();
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select id, password_encrypted from node")) {
       assertThat(row.next()).isTrue();
-      return SecretTools.sealer(key, null).open(row.getObject(1, UUID.class), row.getBytes(2));
+      return SecretTools.cipher(key, null).decrypt(row.getObject(1, UUID.class), row.getBytes(2));
     }
   }
 }

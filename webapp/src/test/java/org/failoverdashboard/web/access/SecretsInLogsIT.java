@@ -11,9 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Order;
@@ -56,18 +56,18 @@ final class SecretsInLogsIT {
   void logsInJsonHoldNoneEither() throws Exception {
     RunningSystem system = RunningSystem.get();
     Path directory = system.directory("json");
-    Program program =
-        Program.start(
+    DashboardServer dashboardServer =
+        DashboardServer.start(
             Programs.fresh(
                 directory, Map.of("FAILOVER_LOG_FORMAT", "json", "FAILOVER_LOG_LEVEL", "INFO")),
             system.time());
     try {
-      program.awaitReady();
-      searched(program, directory);
-      assertThat(ProgramClient.of(program).get("/api/v1/events?limit=1000").findValuesAsText("id"))
+      dashboardServer.awaitReady();
+      searched(dashboardServer, directory);
+      assertThat(DashboardClient.of(dashboardServer).get("/api/v1/events?limit=1000").findValuesAsText("id"))
           .contains(eventOfALine(directory));
     } finally {
-      program.kill();
+      dashboardServer.kill();
     }
   }
 
@@ -81,23 +81,23 @@ final class SecretsInLogsIT {
     }
   }
 
-  private void searched(Program program, Path directory) throws Exception {
-    ProgramSecrets own = ProgramSecrets.in(directory);
+  private void searched(DashboardServer dashboardServer, Path directory) throws Exception {
+    InstallationSecrets own = InstallationSecrets.in(directory);
     secrets.put("the administrator's password", own.adminPassword());
     secrets.put("the secret key", own.secretKey());
     secrets.put("the control database's password", own.controlPassword());
     secrets.put("that of the program's role", own.passwordOf("failover"));
     secrets.put("that of the owner", own.passwordOf("failover_owner"));
     secrets.put("Redis's password", own.redisPassword());
-    secrets.put("the password of metrics", program.metricsPassword());
+    secrets.put("the password of metrics", dashboardServer.metricsPassword());
     secrets.put("a guess", WRONG);
     secrets.put("a node's password", OF_NODE);
     secrets.put("a secret in the wrong field", IN_NAME);
     secrets.put("a secret in a broken document", BROKEN);
     secrets.put("a person's password", Staff.OWN);
-    Staff staff = new Staff(program);
-    people(program, staff);
-    programs(program, staff.admin());
+    Staff staff = new Staff(dashboardServer);
+    people(dashboardServer, staff);
+    programs(dashboardServer, staff.admin());
     nodes(staff.admin());
 
     Logs logs = new Logs(directory);
@@ -107,9 +107,9 @@ final class SecretsInLogsIT {
     assertThat(logs.holdingTokens()).isEmpty();
   }
 
-  private void people(Program program, Staff staff) throws Exception {
+  private void people(DashboardServer dashboardServer, Staff staff) throws Exception {
     Visitor jane = staff.employ("secret.jane", "viewer");
-    Browser browser = new Browser(program.uri());
+    Browser browser = new Browser(dashboardServer.uri());
     browser.signIn("secret.jane", WRONG);
     browser.signIn(IN_NAME, WRONG);
     browser.signIn("secret.jane", Staff.OWN);
@@ -121,11 +121,11 @@ final class SecretsInLogsIT {
     secrets.put("the next refresh token", browser.cookie(Browser.REFRESH));
     jane.rest("POST", "/me/password", "{\"old_password\":\"%s\"}".formatted(WRONG));
     jane.rest("POST", "/me/password", "{\"old_password\":\"" + BROKEN + "\", \"password\": oh");
-    Visitor.of("secret.jane", WRONG, program.uri()).rest("GET", "/me", "");
-    new Visitor("nobody", program.uri(), "Bearer " + WRONG).rest("GET", "/me", "");
+    Visitor.of("secret.jane", WRONG, dashboardServer.uri()).rest("GET", "/me", "");
+    new Visitor("nobody", dashboardServer.uri(), "Bearer " + WRONG).rest("GET", "/me", "");
   }
 
-  private void programs(Program program, Visitor admin) throws Exception {
+  private void programs(DashboardServer dashboardServer, Visitor admin) throws Exception {
     JsonNode made =
         JSON.readTree(
             admin
@@ -134,8 +134,8 @@ final class SecretsInLogsIT {
     String id = made.path("key").path("id").asText();
     String secret = made.path("secret").asText();
     secrets.put("a key", secret.substring(secret.indexOf('.') + 1));
-    new Visitor("key", program.uri(), "Bearer " + secret).rest("GET", "/me", "");
-    new Visitor("key", program.uri(), "Bearer " + secret + WRONG).rest("GET", "/me", "");
+    new Visitor("key", dashboardServer.uri(), "Bearer " + secret).rest("GET", "/me", "");
+    new Visitor("key", dashboardServer.uri(), "Bearer " + secret + WRONG).rest("GET", "/me", "");
     JsonNode rotated = JSON.readTree(admin.rest("POST", "/keys/" + id + "/rotate", "{}").body());
     String another = rotated.path("secret").asText();
     secrets.put("another secret of that key", another.substring(another.indexOf('.') + 1));

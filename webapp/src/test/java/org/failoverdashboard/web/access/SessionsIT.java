@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -25,9 +25,9 @@ final class SessionsIT {
   private static final String ME = "/api/v1/me";
   private static final int AT_ONCE = 8;
 
-  private final Program program = RunningSystem.get().program().program();
-  private final Staff staff = new Staff(program);
-  private final Browser browser = new Browser(program.uri());
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final Staff staff = new Staff(dashboardServer);
+  private final Browser browser = new Browser(dashboardServer.uri());
 
   @BeforeEach
   void signIn() throws Exception {
@@ -46,7 +46,7 @@ final class SessionsIT {
 
   @Test
   void anybodyCanVerifyATokenByThePublishedKeys() throws Exception {
-    String keys = new Browser(program.uri()).get("/.well-known/jwks.json").body();
+    String keys = new Browser(dashboardServer.uri()).get("/.well-known/jwks.json").body();
 
     var claims =
         new JwtConsumerBuilder()
@@ -115,7 +115,7 @@ final class SessionsIT {
     assertThat(access.get(ME).statusCode()).isEqualTo(200);
     Visitor.Listening listening = browser.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
-    Browser elsewhere = new Browser(program.uri());
+    Browser elsewhere = new Browser(dashboardServer.uri());
     elsewhere.signIn("session.jane", Staff.OWN);
 
     String page = browser.get("/account").body();
@@ -152,14 +152,14 @@ final class SessionsIT {
 
   @Test
   void refreshTokensAndKeysAreNotStoredAsTheyAre() throws Exception {
-    SqlClient control = Programs.control(program);
+    SqlClient control = Programs.control(dashboardServer);
     assertThat(control.number("select count(*) from refresh_token where hash like '%.%'")).isZero();
     assertThat(control.number("select count(*) from signing_key")).isPositive();
   }
 
   /** As if it had been a minute ago that the tokens of this person were used. */
   private void usedLongAgo() {
-    Programs.control(program)
+    Programs.control(dashboardServer)
         .update(
             "update refresh_token set used_at = used_at - interval '1 minute'"
                 + " where session in (select id from person_session where person = ?)",
@@ -167,7 +167,7 @@ final class SessionsIT {
   }
 
   private long refreshTokens() {
-    return Programs.control(program)
+    return Programs.control(dashboardServer)
         .number(
             "select count(*) from refresh_token where session ="
                 + " (select id from person_session where person = 'session.jane'"

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.stream.Collectors;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 
 /** Makes people at the running program, as its administrator does. */
 final class Staff {
@@ -16,9 +16,9 @@ final class Staff {
   private final Visitor admin;
   private final URI base;
 
-  Staff(Program program) {
-    base = program.uri();
-    admin = Visitor.of("admin", program.adminPassword(), base);
+  Staff(DashboardServer dashboardServer) {
+    base = dashboardServer.uri();
+    admin = Visitor.of("admin", dashboardServer.adminPassword(), base);
   }
 
   Visitor admin() {

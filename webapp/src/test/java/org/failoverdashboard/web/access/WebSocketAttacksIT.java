@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 
@@ -24,11 +24,11 @@ final class WebSocketAttacksIT {
   private static final int PIECE = 64 << 10;
   private static final int MOST = 8 << 20;
 
-  private final Program program = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
   private final Visitor viewer;
 
   WebSocketAttacksIT() throws Exception {
-    viewer = new Staff(program).employ("talkative", "viewer");
+    viewer = new Staff(dashboardServer).employ("talkative", "viewer");
   }
 
   @Test
@@ -63,7 +63,7 @@ final class WebSocketAttacksIT {
         .newWebSocketBuilder()
         .header("Authorization", Objects.requireNonNull(viewer.authorization()))
         .buildAsync(
-            URI.create(program.uri().toString().replace("http", "ws") + "/ws/v1/live"), listening)
+            URI.create(dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"), listening)
         .get(20, TimeUnit.SECONDS)
         .sendText("", false)
         .get(20, TimeUnit.SECONDS);
@@ -78,7 +78,7 @@ final class WebSocketAttacksIT {
       many.put(then);
     }
     byte[] piece = Arrays.copyOf(many.array(), many.position());
-    try (RawConnection connection = new RawConnection(program.uri())) {
+    try (RawConnection connection = new RawConnection(dashboardServer.uri())) {
       connection
           .say("GET /ws/v1/live HTTP/1.1", "Host: localhost", "Upgrade: websocket")
           .say("Connection: Upgrade", "Authorization: " + viewer.authorization())

@@ -8,17 +8,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.web.json.Json;
+import org.failoverdashboard.web.json.JsonMapperProducer;
 import org.failoverdashboard.web.rest.EventItem;
 import org.junit.jupiter.api.Test;
 
 class AuditFormatTest {
-  private final ObjectMapper json = new Json().mapper();
+  private final ObjectMapper json = new JsonMapperProducer().mapper();
 
   @Test
   void aLineOfCsvQuotesWhatItMustAndDisarmsFormulas() throws JsonProcessingException {
@@ -41,7 +41,7 @@ class AuditFormatTest {
   void reportsEveryInvalidFilter() {
     AuditFilter filter = new AuditFilter("x".repeat(201), null, "yesterday", "1969-01-01", "!?");
 
-    assertThatThrownBy(() -> filter.query(Visible.EVERYTHING))
+    assertThatThrownBy(() -> filter.query(VisibleClusters.EVERYTHING))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
             wrong ->
@@ -50,17 +50,17 @@ class AuditFormatTest {
                     .containsExactly("actor", "from", "to", "text"));
     assertThatThrownBy(() ->
             new AuditFilter(null, null, "2026-11-24T03:00:00Z", "2026-11-24T03:00:00Z", null)
-                .query(Visible.EVERYTHING))
+                .query(VisibleClusters.EVERYTHING))
         .hasMessageContaining("is empty");
   }
 
   @Test
   void emptyFiltersLookForEverything() {
-    assertThat(new AuditFilter("", " ", "", null, "").query(Visible.EVERYTHING))
+    assertThat(new AuditFilter("", " ", "", null, "").query(VisibleClusters.EVERYTHING))
         .isEqualTo(AuditQuery.ALL);
     assertThat(
             new AuditFilter(null, null, null, null, "Orders-US fibre")
-                .query(Visible.EVERYTHING)
+                .query(VisibleClusters.EVERYTHING)
                 .words())
         .containsExactly("orders", "us", "fibre");
   }

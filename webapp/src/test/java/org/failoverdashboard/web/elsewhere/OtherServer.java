@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.RunAs;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
@@ -120,7 +120,7 @@ public final class OtherServer implements AutoCloseable {
             "WLP_USER_DIR", directory.toString(),
             "WLP_OUTPUT_DIR", directory.resolve("output").toString());
     return ChildProcess.start(
-        new RunAs.Myself(), command, environment, directory, directory.resolve("liberty.log"));
+        new ProcessUser.CurrentOsUser(), command, environment, directory, directory.resolve("liberty.log"));
   }
 
   private Optional<OtherServer> asksWho() {
@@ -161,6 +161,6 @@ public final class OtherServer implements AutoCloseable {
   @Override
   public void close() {
     process.killTree();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

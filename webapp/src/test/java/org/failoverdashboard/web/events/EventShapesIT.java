@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class EventShapesIT {
 
   @Test
   void everyRecordedEventLooksLikeASample() throws SQLException {
-    ProgramClient client = ProgramClient.of(system.program().program());
+    DashboardClient client = DashboardClient.of(system.program().program());
     for (String deed : List.of("pause", "resume")) {
       client.send("POST", "/api/v1/clusters/catalog/" + deed, "{\"reason\": \"shapes\"}");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * nothing is done, everything is shown, and the failover follows by itself.
  */
 @Tag("long")
-final class ControlDatabaseLostIT extends WholeFleet {
+final class ControlDatabaseLostIT extends FleetTestBase {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
   private static final Duration SLOW = Duration.ofMillis(1_500);
 
@@ -37,7 +37,7 @@ final class ControlDatabaseLostIT extends WholeFleet {
   @Test
   void downThenReadOnlyThenSlowNothingIsDoneAndItResumesByItself() throws SQLException {
     LabNode killed = fleet.orders().primary().orElseThrow();
-    List<String> failovers = fleet.database().failovers(Fleet.ORDERS);
+    List<String> failovers = fleet.database().failovers(InstanceFleet.ORDERS);
     try (LabWriter writer = fleet.writer()) {
       fleet.database().readOnly(true);
       fleet.database().stop();
@@ -64,7 +64,7 @@ final class ControlDatabaseLostIT extends WholeFleet {
       LabNode promoted = fleet.awaitNewPrimary(killed);
       fleet.awaitWritesOn(writer, promoted);
       assertThat(writer.lostRows(promoted)).isEmpty();
-      assertThat(fleet.database().failovers(Fleet.ORDERS)).hasSize(failovers.size() + 1);
+      assertThat(fleet.database().failovers(InstanceFleet.ORDERS)).hasSize(failovers.size() + 1);
       fleet
           .observers()
           .forEach(it ->
@@ -75,7 +75,7 @@ final class ControlDatabaseLostIT extends WholeFleet {
   }
 
   private void awaitDegraded() {
-    for (FleetObserver observer : fleet.observers()) {
+    for (FleetInstance observer : fleet.observers()) {
       await.until(
           observer + " to say that the control database is gone",
           () -> observer.degraded("control_database"));
@@ -84,10 +84,10 @@ final class ControlDatabaseLostIT extends WholeFleet {
 
   /** No standby was touched, and every observer goes on showing the dead primary. */
   private void nothingIsDone(String how, LabNode killed, Map<String, String> upstreams) {
-    for (FleetObserver observer : fleet.observers()) {
+    for (FleetInstance observer : fleet.observers()) {
       await.until(
           observer + " to show a dead primary while the control database is " + how,
-          () -> observer.says(Fleet.ORDERS, "PRIMARY_DEAD"));
+          () -> observer.says(InstanceFleet.ORDERS, "PRIMARY_DEAD"));
     }
     await.always(
         "nobody is touched while the control database is " + how,
@@ -96,7 +96,7 @@ final class ControlDatabaseLostIT extends WholeFleet {
             fleet.orders().nodes().stream().noneMatch(LabNode::isPrimary)
                 && upstreams(killed).equals(upstreams)
                 && fleet.observers().stream()
-                    .allMatch(it -> it.says(Fleet.ORDERS, "PRIMARY_DEAD")));
+                    .allMatch(it -> it.says(InstanceFleet.ORDERS, "PRIMARY_DEAD")));
   }
 
   private void slow(Duration oneWay) {

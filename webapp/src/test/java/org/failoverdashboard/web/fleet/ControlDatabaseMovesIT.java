@@ -14,7 +14,7 @@ import java.util.Map;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.ProgramSecrets;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -47,10 +47,10 @@ final class ControlDatabaseMovesIT {
   @Test
   void theObserverLeavesTheOldServerAndLeadsOnTheNewOne() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-    ProgramSecrets secrets = ProgramSecrets.in(directory);
+    InstallationSecrets secrets = InstallationSecrets.in(directory);
     int port = PortAllocator.shared().next();
-    try (ControlDatabase old = ControlDatabase.start(directory, secrets, time);
-        ControlDatabase standby = old.standby(directory.resolve("standby"), time);
+    try (FleetControlDatabase old = FleetControlDatabase.start(directory, secrets, time);
+        FleetControlDatabase standby = old.standby(directory.resolve("standby"), time);
         FaultProxy _ = at(OLD, port, old);
         FaultProxy _ = at(NEW, port, standby);
         LibertyServer observer = observer(old, secrets, port)) {
@@ -73,11 +73,11 @@ final class ControlDatabaseMovesIT {
     }
   }
 
-  private static boolean hasLease(ControlDatabase database) {
+  private static boolean hasLease(FleetControlDatabase database) {
     return !database.rows("select 1 from pg_tables where tablename = 'lease'").isEmpty();
   }
 
-  private FaultProxy at(String address, int port, ControlDatabase database) {
+  private FaultProxy at(String address, int port, FleetControlDatabase database) {
     return FaultProxy.forClientsAt(new HostPort(address, port), database.server().address(), time);
   }
 
@@ -90,7 +90,7 @@ final class ControlDatabaseMovesIT {
   }
 
   /** Without a Redis, which no decision reads. */
-  private LibertyServer observer(ControlDatabase database, ProgramSecrets secrets, int port) {
+  private LibertyServer observer(FleetControlDatabase database, InstallationSecrets secrets, int port) {
     Map<String, String> environment = new HashMap<>(database.environment());
     environment.put("FAILOVER_OBSERVER", "one");
     environment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());

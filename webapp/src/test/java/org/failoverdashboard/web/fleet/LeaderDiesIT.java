@@ -12,53 +12,53 @@ import org.junit.jupiter.api.Test;
 
 /** The leader's process is killed in the middle of a failover; another observer finishes it. */
 @Tag("long")
-final class LeaderDiesIT extends WholeFleet {
+final class LeaderDiesIT extends FleetTestBase {
   /** The lease runs out after six seconds; then the others look for it every second and a half. */
   private static final Duration TAKEN_OVER_WITHIN = Duration.ofSeconds(20);
 
   @Test
   void afterTheStandbysWereCut() throws SQLException {
-    dies(leader -> Gate.beforeStep(fleet.database(), "PROMOTE", leader.name()));
+    dies(leader -> FleetBreakpoint.beforeStep(fleet.database(), "PROMOTE", leader.name()));
   }
 
   @Test
   void afterThePromotionBeforeItIsPublished() throws SQLException {
-    dies(_ -> Gate.beforePublishing(fleet.database()));
+    dies(_ -> FleetBreakpoint.beforePublishing(fleet.database()));
   }
 
   @Test
   @Tag("long")
   void beforeAnythingWasDone() throws SQLException {
-    dies(leader -> Gate.beforeStep(fleet.database(), "CUT", leader.name()));
+    dies(leader -> FleetBreakpoint.beforeStep(fleet.database(), "CUT", leader.name()));
   }
 
   @Test
   @Tag("long")
   void beforeTheEndIsRecorded() throws SQLException {
-    dies(_ -> Gate.beforeCompletion(fleet.database()));
+    dies(_ -> FleetBreakpoint.beforeCompletion(fleet.database()));
   }
 
-  private void dies(Function<FleetObserver, Gate> middle) throws SQLException {
-    long term = fleet.database().term(Fleet.ORDERS);
-    FleetObserver leader = fleet.leader();
+  private void dies(Function<FleetInstance, FleetBreakpoint> middle) throws SQLException {
+    long term = fleet.database().term(InstanceFleet.ORDERS);
+    FleetInstance leader = fleet.leader();
     LabNode killed = fleet.orders().primary().orElseThrow();
     try (LabWriter writer = fleet.writer();
-        Gate gate = middle.apply(leader)) {
+        FleetBreakpoint fleetBreakpoint = middle.apply(leader)) {
       killed.server().killHost();
-      await.until("the leader in the middle of a failover", gate::held);
+      await.until("the leader in the middle of a failover", fleetBreakpoint::held);
       leader.liberty().kill();
-      gate.turnBack();
+      fleetBreakpoint.turnBack();
 
       LabNode promoted = fleet.awaitNewPrimary(killed, TAKEN_OVER_WITHIN);
       fleet.awaitWritesOn(writer, promoted);
 
-      assertThat(fleet.database().term(Fleet.ORDERS)).isEqualTo(term + 1);
-      assertThat(fleet.database().promotionsOfNewest(Fleet.ORDERS))
+      assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term + 1);
+      assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
           .containsExactly(promoted.name());
       assertThat(writer.lostRows(promoted)).isEmpty();
       assertThat(fleet.leader()).isNotEqualTo(leader);
       fleet.awaitShownByAll(promoted);
-      for (FleetObserver other : fleet.observersBut(leader)) {
+      for (FleetInstance other : fleet.observersBut(leader)) {
         await.until(
             other + " to show that " + leader + " is lost",
             () -> other.shows(leader.name()).path("lost").asBoolean());

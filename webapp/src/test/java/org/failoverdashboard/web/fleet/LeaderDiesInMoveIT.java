@@ -8,7 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.ProgramClient.Answer;
+import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.web.page.Chromium;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Somebody watches a region being emptied, and the leader's process is killed meanwhile. */
 @Tag("long")
-final class LeaderDiesInMoveIT extends WholeFleet {
+final class LeaderDiesInMoveIT extends FleetTestBase {
   /** Until a killed observer runs again, or an old primary was copied, on a busy machine. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -52,7 +52,7 @@ final class LeaderDiesInMoveIT extends WholeFleet {
 
   @Test
   void itsPageGoesOnAtAnyObserver() {
-    FleetObserver leader = fleet.leader();
+    FleetInstance leader = fleet.leader();
     Page atLeader = leader.open(chromium, "/regions/" + region);
     // The leader is held in the middle for a moment only: nothing moves before both pages are
     // there.
@@ -69,12 +69,12 @@ final class LeaderDiesInMoveIT extends WholeFleet {
     atLeader.evaluate("window.neverLeft = true");
     page.evaluate("window.neverLeft = true");
 
-    try (Gate gate = Gate.beforePublishing(fleet.database())) {
+    try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforePublishing(fleet.database())) {
       page.locator("[data-do=go-on]").click();
-      await.until("the leader in the middle of the switchover", LIMIT, gate::held);
+      await.until("the leader in the middle of the switchover", LIMIT, fleetBreakpoint::held);
 
       leader.liberty().kill();
-      gate.turnBack();
+      fleetBreakpoint.turnBack();
     }
 
     assertDone(page);
@@ -85,12 +85,12 @@ final class LeaderDiesInMoveIT extends WholeFleet {
   private void holdWhatIsOrdered(boolean held) {
     fleet
         .database()
-        .execute(ControlDatabase.NAME, "alter table region_move alter held set default " + held);
+        .execute(FleetControlDatabase.NAME, "alter table region_move alter held set default " + held);
   }
 
   private static void assertDone(Page page) {
     assertThat(page.locator("#badges")).containsText("Completed");
-    Locator orders = page.locator("#clusters tr[data-cluster=" + Fleet.ORDERS + "]");
+    Locator orders = page.locator("#clusters tr[data-cluster=" + InstanceFleet.ORDERS + "]");
     assertThat(orders).hasAttribute("data-state", "MOVED");
     assertThat(orders.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
     assertThat(page.evaluate("window.neverLeft")).as("without a reload").isEqualTo(true);

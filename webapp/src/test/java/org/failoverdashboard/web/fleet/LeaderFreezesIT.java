@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * success.
  */
 @Tag("long")
-final class LeaderFreezesIT extends WholeFleet {
+final class LeaderFreezesIT extends FleetTestBase {
   private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(10);
   private static final Duration WATCHED_AFTERWARDS = Duration.ofSeconds(5);
 
@@ -38,14 +38,14 @@ final class LeaderFreezesIT extends WholeFleet {
   }
 
   private void freezes(String before, Duration howLong) throws SQLException {
-    long term = fleet.database().term(Fleet.ORDERS);
-    FleetObserver leader = fleet.leader();
+    long term = fleet.database().term(InstanceFleet.ORDERS);
+    FleetInstance leader = fleet.leader();
     LabNode killed = fleet.orders().primary().orElseThrow();
     try (LabWriter writer = fleet.writer()) {
       long frozen = freezeAt(before, leader, killed);
       LabNode promoted = fleet.awaitNewPrimary(killed);
       fleet.awaitWritesOn(writer, promoted);
-      FleetObserver leadsNow = fleet.leader();
+      FleetInstance leadsNow = fleet.leader();
       assertThat(leadsNow).isNotEqualTo(leader);
       await.until("the pause", () -> fleet.time().nanoTime() - frozen > howLong.toNanos());
       List<String> records = records();
@@ -59,8 +59,8 @@ final class LeaderFreezesIT extends WholeFleet {
               records().equals(records)
                   && fleet.database().leader().filter(leader.name()::equals).isEmpty()
                   && primaries().equals(List.of(promoted.name())));
-      assertThat(fleet.database().term(Fleet.ORDERS)).isEqualTo(term + 1);
-      assertThat(fleet.database().promotionsOfNewest(Fleet.ORDERS))
+      assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term + 1);
+      assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
           .containsExactly(promoted.name());
       assertThat(writer.lostRows(promoted)).isEmpty();
       fleet.awaitShownByAll(promoted);
@@ -69,10 +69,10 @@ final class LeaderFreezesIT extends WholeFleet {
     }
   }
 
-  private long freezeAt(String step, FleetObserver leader, LabNode killed) {
-    try (Gate gate = Gate.beforeStep(fleet.database(), step, leader.name())) {
+  private long freezeAt(String step, FleetInstance leader, LabNode killed) {
+    try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforeStep(fleet.database(), step, leader.name())) {
       killed.server().killHost();
-      await.until("the leader in the middle of a failover", gate::held);
+      await.until("the leader in the middle of a failover", fleetBreakpoint::held);
       leader.liberty().pause();
       return fleet.time().nanoTime();
     }

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 
 /** Observers come and go while the others run, who are told nothing. */
 @Tag("long")
-final class ObserversComeAndGoIT extends WholeFleet {
+final class ObserversComeAndGoIT extends FleetTestBase {
   /** Far below the six seconds after which a lease runs out by itself. */
   private static final Duration AT_ONCE = Duration.ofSeconds(4);
 
   @Test
   void aLeaderThatIsStoppedInOrderHandsOverAtOnce() {
-    FleetObserver leader = fleet.leader();
-    List<FleetObserver> others = fleet.observersBut(leader);
+    FleetInstance leader = fleet.leader();
+    List<FleetInstance> others = fleet.observersBut(leader);
 
     leader.liberty().stop();
     long stopped = fleet.time().nanoTime();
@@ -29,7 +29,7 @@ final class ObserversComeAndGoIT extends WholeFleet {
         () -> fleet.database().leader().filter(it -> !it.equals(leader.name())).isPresent());
 
     assertThat(Duration.ofNanos(fleet.time().nanoTime() - stopped)).isLessThan(AT_ONCE);
-    for (FleetObserver other : others) {
+    for (FleetInstance other : others) {
       await.until(
           other + " to show who leads and who left",
           () -> leads(other, fleet.leader()) && other.shows(leader.name()).isMissingNode());
@@ -39,8 +39,8 @@ final class ObserversComeAndGoIT extends WholeFleet {
   /** Its target's link is silent, and nobody else can lead, as where it is the only observer. */
   @Test
   void aLeaderThatIsStoppedInTheMiddleOfASwitchoverEndsItFirst() {
-    FleetObserver leader = fleet.leader();
-    FleetObserver other = fleet.observersBut(leader).getFirst();
+    FleetInstance leader = fleet.leader();
+    FleetInstance other = fleet.observersBut(leader).getFirst();
     LabNode primary = fleet.orders().primary().orElseThrow();
     String target =
         fleet.orders().nodes().stream()
@@ -49,33 +49,33 @@ final class ObserversComeAndGoIT extends WholeFleet {
             .findFirst()
             .orElseThrow();
     fleet.observersBut(leader).forEach(it -> it.network().toDatabase().fault(LinkFault.CUT));
-    try (Gate gate = Gate.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
+    try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
       String order = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
       leader.client().send("POST", "/api/v1/clusters/orders/switchover", order);
-      await.until("the leader about to take the writers away", gate::held);
+      await.until("the leader about to take the writers away", fleetBreakpoint::held);
       primary.replicationProxy().fault(target, LinkFault.SILENT);
     }
-    await.until("nobody to write", () -> other.says(Fleet.ORDERS, "NO_PRIMARY"));
+    await.until("nobody to write", () -> other.says(InstanceFleet.ORDERS, "NO_PRIMARY"));
 
     leader.liberty().stop();
 
-    assertThat(fleet.database().failovers(Fleet.ORDERS).getLast()).isEqualTo("ABANDONED");
-    await.until("writes as before", () -> other.says(Fleet.ORDERS, "HEALTHY"));
+    assertThat(fleet.database().failovers(InstanceFleet.ORDERS).getLast()).isEqualTo("ABANDONED");
+    await.until("writes as before", () -> other.says(InstanceFleet.ORDERS, "HEALTHY"));
     primary.replicationProxy().heal();
   }
 
   @Test
   void aFourthObserverVotesAndLeadsWithoutAnybodysBeingToldOfIt() {
-    FleetObserver fourth = fleet.add("four");
+    FleetInstance fourth = fleet.add("four");
     try {
       fleet.awaitWhole();
-      for (FleetObserver observer : fleet.observers()) {
+      for (FleetInstance observer : fleet.observers()) {
         await.until(observer + " to show the fourth", () -> sees(observer.shows("four")));
       }
       // Only the fourth and one other are left to see the primary die: both votes are needed.
       LabNode killed = fleet.orders().primary().orElseThrow();
-      FleetObserver leader = fleet.leader();
-      FleetObserver another =
+      FleetInstance leader = fleet.leader();
+      FleetInstance another =
           leader.equals(fourth) ? fleet.observersBut(fourth).getFirst() : leader;
       fleet.observersBut(another, fourth).forEach(it -> it.liberty().kill());
       await.until("a leader", () -> fleet.database().leader().isPresent());
@@ -88,7 +88,7 @@ final class ObserversComeAndGoIT extends WholeFleet {
     }
   }
 
-  private static boolean leads(FleetObserver asked, FleetObserver leader) {
+  private static boolean leads(FleetInstance asked, FleetInstance leader) {
     return asked.shows(leader.name()).path("leads").asBoolean();
   }
 

@@ -12,18 +12,18 @@ import org.junit.jupiter.api.Test;
 
 /** Observers lose the primary, which its standbys still hear: nothing may be done. */
 @Tag("long")
-final class OneObserverLosesThePrimaryIT extends WholeFleet {
+final class OneObserverLosesThePrimaryIT extends FleetTestBase {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(6);
 
   private final LabNode primary = fleet.orders().primary().orElseThrow();
-  private final List<String> failovers = fleet.database().failovers(Fleet.ORDERS);
-  private final long term = fleet.database().term(Fleet.ORDERS);
+  private final List<String> failovers = fleet.database().failovers(InstanceFleet.ORDERS);
+  private final long term = fleet.database().term(InstanceFleet.ORDERS);
 
   @AfterEach
   @Override
   void leaveWhole() {
-    assertThat(fleet.database().failovers(Fleet.ORDERS)).isEqualTo(failovers);
-    assertThat(fleet.database().term(Fleet.ORDERS)).isEqualTo(term);
+    assertThat(fleet.database().failovers(InstanceFleet.ORDERS)).isEqualTo(failovers);
+    assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term);
     fleet.heal();
   }
 
@@ -41,31 +41,31 @@ final class OneObserverLosesThePrimaryIT extends WholeFleet {
   void onlyTheObserversLoseIt() {
     fleet.observers().forEach(observer -> observer.fault(primary, LinkFault.SILENT));
 
-    for (FleetObserver observer : fleet.observers()) {
+    for (FleetInstance observer : fleet.observers()) {
       await.until(
           observer + " to say that it is unreachable",
-          () -> observer.says(Fleet.ORDERS, "PRIMARY_UNREACHABLE"));
+          () -> observer.says(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
     }
     await.always(
         "no failover",
         LONG_ENOUGH,
-        () -> fleet.database().failovers(Fleet.ORDERS).equals(failovers));
-    assertThat(fleet.leader().status(Fleet.ORDERS).path("diagnosis").path("evidence").asText())
+        () -> fleet.database().failovers(InstanceFleet.ORDERS).equals(failovers));
+    assertThat(fleet.leader().status(InstanceFleet.ORDERS).path("diagnosis").path("evidence").asText())
         .contains("still replicating to");
   }
 
-  private void loses(FleetObserver one, LinkFault fault) {
+  private void loses(FleetInstance one, LinkFault fault) {
     one.fault(primary, fault);
 
     await.until(
         one + " to say that it is unreachable",
-        () -> one.says(Fleet.ORDERS, "PRIMARY_UNREACHABLE"));
+        () -> one.says(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
     await.always(
         "no failover, and the others see nothing",
         LONG_ENOUGH,
         () ->
-            fleet.database().failovers(Fleet.ORDERS).equals(failovers)
+            fleet.database().failovers(InstanceFleet.ORDERS).equals(failovers)
                 && fleet.observersBut(one).stream()
-                    .allMatch(other -> other.says(Fleet.ORDERS, "HEALTHY")));
+                    .allMatch(other -> other.says(InstanceFleet.ORDERS, "HEALTHY")));
   }
 }

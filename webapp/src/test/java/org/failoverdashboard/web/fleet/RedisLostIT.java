@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Redis goes away for all observers: what is decided and pushed goes on without it. */
 @Tag("long")
-final class RedisLostIT extends WholeFleet {
+final class RedisLostIT extends FleetTestBase {
   private static final Duration SLOW = Duration.ofSeconds(2);
 
   @AfterEach
@@ -51,9 +51,9 @@ final class RedisLostIT extends WholeFleet {
 
   private void failsOverAndPushes() throws SQLException {
     LabNode killed = fleet.orders().primary().orElseThrow();
-    List<Pushed> browsers = new ArrayList<>();
+    List<PushRecorder> browsers = new ArrayList<>();
     try (LabWriter writer = fleet.writer()) {
-      for (FleetObserver observer : fleet.observers()) {
+      for (FleetInstance observer : fleet.observers()) {
         browsers.add(observer.listen());
         await.until(observer + " to say so", () -> observer.degraded("redis"));
       }
@@ -62,24 +62,24 @@ final class RedisLostIT extends WholeFleet {
       fleet.awaitWritesOn(writer, promoted);
 
       assertThat(writer.lostRows(promoted)).isEmpty();
-      for (Pushed browser : browsers) {
+      for (PushRecorder browser : browsers) {
         await.until("the new primary pushed", () -> pushes(browser, promoted));
         await.until("the incident pushed", () -> !browser.of("incident").isEmpty());
       }
     } finally {
-      browsers.forEach(Pushed::close);
+      browsers.forEach(PushRecorder::close);
     }
   }
 
-  private static boolean pushes(Pushed browser, LabNode primary) {
+  private static boolean pushes(PushRecorder browser, LabNode primary) {
     return browser.of("cluster").stream()
         .anyMatch(it -> it.path("cluster").path("primary").asText().equals(primary.name()));
   }
 
   /** Waits until every observer hears from every other again. */
   private void awaitSharing() {
-    for (FleetObserver observer : fleet.observers()) {
-      for (FleetObserver other : fleet.observers()) {
+    for (FleetInstance observer : fleet.observers()) {
+      for (FleetInstance other : fleet.observers()) {
         await.until(
             observer + " to show what " + other + " sees",
             () -> !observer.shows(other.name()).path("sees").isEmpty());

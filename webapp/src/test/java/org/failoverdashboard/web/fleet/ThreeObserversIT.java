@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three observers, each probing for itself, who know each other without having been told. */
 @Tag("long")
-final class ThreeObserversIT extends WholeFleet {
+final class ThreeObserversIT extends FleetTestBase {
 
   @Test
   void startingAtOnceTheyMadeTheTablesOnce() {
@@ -27,7 +27,7 @@ final class ThreeObserversIT extends WholeFleet {
 
   @Test
   void everyOneShowsAllThreeWhoOfThemLeadsAndWhatTheySee() {
-    for (FleetObserver observer : fleet.observers()) {
+    for (FleetInstance observer : fleet.observers()) {
       await.until(observer + " to show all", () -> showsAll(observer));
       // One that another test started and killed is shown as lost for some minutes.
       List<JsonNode> shown =
@@ -45,31 +45,31 @@ final class ThreeObserversIT extends WholeFleet {
     return fleet.observers().stream().anyMatch(it -> it.name().equals(shown.path("name").asText()));
   }
 
-  private boolean showsAll(FleetObserver observer) {
+  private boolean showsAll(FleetInstance observer) {
     return fleet.observers().stream()
         .map(it -> observer.shows(it.name()).path("sees").path(0))
         .allMatch(it ->
-            it.path("cluster").asText().equals(Fleet.ORDERS)
+            it.path("cluster").asText().equals(InstanceFleet.ORDERS)
                 && it.path("diagnosis").asText().equals("HEALTHY"));
   }
 
   @Test
   void whatOneSeesIsPushedByTheOthersAndNothingFlaps() {
     LabNode primary = fleet.orders().primary().orElseThrow();
-    FleetObserver one = fleet.observersBut(fleet.leader()).getFirst();
-    FleetObserver other = fleet.leader();
-    try (Pushed pushed = other.listen()) {
-      await.until("the snapshot", () -> !pushed.of("snapshot").isEmpty());
+    FleetInstance one = fleet.observersBut(fleet.leader()).getFirst();
+    FleetInstance other = fleet.leader();
+    try (PushRecorder pushRecorder = other.listen()) {
+      await.until("the snapshot", () -> !pushRecorder.of("snapshot").isEmpty());
 
       one.fault(primary, LinkFault.SILENT);
-      await.until("what " + one + " sees", () -> pushed.told(one.name(), "PRIMARY_UNREACHABLE"));
-      int told = pushed.of("observers").size() + pushed.of("sees").size();
+      await.until("what " + one + " sees", () -> pushRecorder.told(one.name(), "PRIMARY_UNREACHABLE"));
+      int told = pushRecorder.of("observers").size() + pushRecorder.of("sees").size();
       await.always(
           "the other's own view stays",
           Duration.ofSeconds(5),
-          () -> pushed.diagnoses().stream().allMatch("HEALTHY"::equals));
+          () -> pushRecorder.diagnoses().stream().allMatch("HEALTHY"::equals));
 
-      int toldThen = pushed.of("observers").size() + pushed.of("sees").size();
+      int toldThen = pushRecorder.of("observers").size() + pushRecorder.of("sees").size();
       assertThat(toldThen - told).as("messages in 5 s").isLessThan(5);
       JsonNode unusable = other.shows(one.name()).path("sees").path(0).path("unusable").path(0);
       assertThat(unusable.path("node").asText()).isEqualTo(primary.name());
@@ -79,7 +79,7 @@ final class ThreeObserversIT extends WholeFleet {
 
   @Test
   void aKilledPrimaryIsReplacedOnceAndNoRowIsLost() throws SQLException {
-    long term = fleet.database().term(Fleet.ORDERS);
+    long term = fleet.database().term(InstanceFleet.ORDERS);
     LabNode killed = fleet.orders().primary().orElseThrow();
     try (LabWriter writer = fleet.writer()) {
       killed.server().killHost();
@@ -88,8 +88,8 @@ final class ThreeObserversIT extends WholeFleet {
       fleet.awaitWritesOn(writer, promoted);
 
       assertThat(writer.lostRows(promoted)).isEmpty();
-      assertThat(fleet.database().term(Fleet.ORDERS)).isEqualTo(term + 1);
-      assertThat(fleet.database().promotionsOfNewest(Fleet.ORDERS))
+      assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term + 1);
+      assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
           .containsExactly(promoted.name());
       fleet.awaitShownByAll(promoted);
     }

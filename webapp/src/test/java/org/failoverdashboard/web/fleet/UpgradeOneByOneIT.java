@@ -27,9 +27,9 @@ final class UpgradeOneByOneIT {
     assumeTrue(
         Files.isDirectory(EARLIER),
         "No upgrade one by one is tried: the release before is not in " + EARLIER);
-    Fleet fleet = new Fleet(EARLIER);
+    InstanceFleet fleet = new InstanceFleet(EARLIER);
     try (LabWriter writer = fleet.writer()) {
-      for (FleetObserver earlier : fleet.observers()) {
+      for (FleetInstance earlier : fleet.observers()) {
         earlier.liberty().stop();
         fleet.remove(earlier);
         fleet.add(earlier.name());
@@ -38,7 +38,7 @@ final class UpgradeOneByOneIT {
 
         LabNode promoted = fleet.awaitNewPrimary(killed);
         fleet.awaitWritesOn(writer, promoted);
-        assertThat(fleet.database().promotionsOfNewest(Fleet.ORDERS))
+        assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
             .containsExactly(promoted.name());
         assertThat(writer.lostRows(promoted)).isEmpty();
         fleet.awaitWhole();

@@ -14,7 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 
 /** Gives chance something of its own to change, and takes away what it made of it. */
@@ -33,9 +33,9 @@ final class FuzzedInstallation {
   private final Set<String> before = new HashSet<>();
   private String key = "";
 
-  FuzzedInstallation(Program program) {
-    base = program.uri();
-    administrator = Programs.basic("admin", program.adminPassword());
+  FuzzedInstallation(DashboardServer dashboardServer) {
+    base = dashboardServer.uri();
+    administrator = Programs.basic("admin", dashboardServer.adminPassword());
   }
 
   String openApi() throws IOException, InterruptedException {

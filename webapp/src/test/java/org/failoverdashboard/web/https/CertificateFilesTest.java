@@ -48,34 +48,34 @@ class CertificateFilesTest {
 
   @Test
   void theKeyStoreFollowsTheFiles() throws IOException {
-    assertThat(files.follow()).isTrue();
-    assertThat(files.follow()).as("nothing changed").isFalse();
+    assertThat(files.updateKeyStore()).isTrue();
+    assertThat(files.updateKeyStore()).as("nothing changed").isFalse();
 
     lay(second.certificates(), "shown.pem");
     lay(second.key(), "shown.key");
 
-    assertThat(files.follow()).isTrue();
-    assertThat(files.follow()).isFalse();
+    assertThat(files.updateKeyStore()).isTrue();
+    assertThat(files.updateKeyStore()).isFalse();
     assertThat(files.toString()).doesNotContain("a password");
   }
 
   @Test
   void anExternallyWrittenKeyStoreIsReplaced() throws IOException {
-    files.follow();
+    files.updateKeyStore();
     Files.writeString(files.store(), "nonsense");
 
-    assertThat(files.follow()).isTrue();
+    assertThat(files.updateKeyStore()).isTrue();
   }
 
   @Test
   void aKeyStoreThatWasReplacedCanBeShownAgain() throws IOException {
-    files.follow();
+    files.updateKeyStore();
     var before = Files.getLastModifiedTime(files.store());
 
     files.touch();
 
     assertThat(Files.getLastModifiedTime(files.store())).isGreaterThan(before);
-    assertThat(files.follow()).as("nothing changed").isFalse();
+    assertThat(files.updateKeyStore()).as("nothing changed").isFalse();
   }
 
   /**
@@ -89,7 +89,7 @@ class CertificateFilesTest {
     lay(given.resolve(kind + ".pem"), "shown.pem");
     lay(given.resolve(kind + ".key"), "shown.key");
 
-    assertThat(files.follow()).isTrue();
+    assertThat(files.updateKeyStore()).isTrue();
 
     KeyStore shown = KeyStore.getInstance(files.store().toFile(), "a password".toCharArray());
     assertThat(shown.getCertificateChain("default"))
@@ -101,12 +101,12 @@ class CertificateFilesTest {
             + Files.readString(given.resolve(kind + ".pem"));
     Files.writeString(directory.resolve("shown.pem"), both);
     Files.writeString(directory.resolve("shown.key"), both);
-    assertThat(files.follow()).as("the same in one file").isFalse();
+    assertThat(files.updateKeyStore()).as("the same in one file").isFalse();
   }
 
   @Test
   void invalidFilesAreReportedAndTheKeyStoreIsKept() throws IOException {
-    files.follow();
+    files.updateKeyStore();
     byte[] before = Files.readAllBytes(files.store());
 
     lay(second.certificates(), "shown.pem");
@@ -122,7 +122,7 @@ class CertificateFilesTest {
   }
 
   private void refused(String why) {
-    assertThatThrownBy(files::follow).isInstanceOf(IOException.class).hasMessageContaining(why);
+    assertThatThrownBy(files::updateKeyStore).isInstanceOf(IOException.class).hasMessageContaining(why);
   }
 
   private void lay(Path file, String name) throws IOException {

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSession;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.lab.fixture.SqlClient;
-import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,13 +75,13 @@ final class EncryptedIT {
   void aControlDatabaseThatShowsAnotherHostsCertificateIsNoneUntilItIsRightAgain()
       throws Exception {
     CertificateAuthority authority = installation.authority();
-    installation.database().show(authority.sign("other-host", "dns:db.example.com"));
+    installation.database().enableTls(authority.sign("other-host", "dns:db.example.com"));
     endConnections();
     try {
       await().until("the control database is away", () -> ready() == 503);
       assertThat(over("/health/ready").body()).contains("control_database");
     } finally {
-      installation.database().show(authority.sign("right-again", "dns:localhost", "ip:127.0.0.1"));
+      installation.database().enableTls(authority.sign("right-again", "dns:localhost", "ip:127.0.0.1"));
     }
 
     await().until("the control database is back", () -> ready() == 200);
@@ -177,7 +177,7 @@ final class EncryptedIT {
     SSLContext trusting = SSLContext.getInstance("TLS");
     trusting.init(
         null,
-        Authorities.of(Optional.of(installation.authority().file())).getTrustManagers(),
+        TrustedCertificates.of(Optional.of(installation.authority().file())).getTrustManagers(),
         null);
     try (HttpClient client = HttpClient.newBuilder().sslContext(trusting).build()) {
       URI uri = URI.create("https://127.0.0.1:" + installation.program().httpsPort()).resolve(path);

@@ -13,12 +13,12 @@ import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -36,7 +36,7 @@ final class EncryptedInstallation implements AutoCloseable {
   private final CertificateAuthority authority;
   private final PostgresServer database;
   private final RedisServer redis;
-  private final Program program;
+  private final DashboardServer dashboardServer;
 
   EncryptedInstallation() throws IOException, SQLException {
     directory = Files.createTempDirectory("failover-tls");
@@ -46,9 +46,9 @@ final class EncryptedInstallation implements AutoCloseable {
     int tlsPort = PortAllocator.shared().next();
     redis = redis(shown, tlsPort);
     lay(authority.sign("first", "dns:localhost", "ip:127.0.0.1"));
-    program = Program.start(settings(tlsPort), time);
+    dashboardServer = DashboardServer.start(settings(tlsPort), time);
     try {
-      program.awaitReady();
+      dashboardServer.awaitReady();
     } catch (RuntimeException failed) {
       close();
       throw failed;
@@ -62,7 +62,7 @@ final class EncryptedInstallation implements AutoCloseable {
                 "control", directory.resolve("data"), PortAllocator.shared().next(), PASSWORD),
             time);
     server.start();
-    server.show(shown);
+    server.enableTls(shown);
     SqlClient.on(server, "postgres").execute("create database failover");
     return server;
   }
@@ -90,7 +90,7 @@ final class EncryptedInstallation implements AutoCloseable {
     return server;
   }
 
-  private ProgramSettings settings(int redisPort) {
+  private DashboardServerSettings settings(int redisPort) {
     Map<String, String> environment = new HashMap<>();
     String trusted = authority.file().toString();
     environment.put("FAILOVER_DB_HOST", "localhost");
@@ -124,8 +124,8 @@ final class EncryptedInstallation implements AutoCloseable {
     return database;
   }
 
-  Program program() {
-    return program;
+  DashboardServer program() {
+    return dashboardServer;
   }
 
   Time time() {
@@ -143,9 +143,9 @@ final class EncryptedInstallation implements AutoCloseable {
 
   @Override
   public void close() {
-    program.kill();
+    dashboardServer.kill();
     redis.close();
     database.close();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

@@ -18,16 +18,16 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.ApiKeyForm;
-import org.failoverdashboard.access.api.ApiKeys;
-import org.failoverdashboard.access.api.Client;
-import org.failoverdashboard.access.api.Identities;
-import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.access.api.TokenKey;
-import org.failoverdashboard.access.api.TokenKeys;
+import org.failoverdashboard.access.api.ApiKeyService;
+import org.failoverdashboard.access.api.SessionClient;
+import org.failoverdashboard.access.api.IdentityResolver;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.TokenSigningKey;
+import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.past.InventoryProof;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
@@ -57,13 +57,13 @@ class ContainerIT {
 
   @Inject private Inventory inventory;
   @Inject private InventoryEditor editor;
-  @Inject private LiveState live;
-  @Inject private ClusterWatches watches;
+  @Inject private LiveClusterViews live;
+  @Inject private MonitoringService watches;
   @Inject private ControlDatabase control;
-  @Inject private Identities identities;
-  @Inject private Sessions sessions;
-  @Inject private TokenKeys signingKeys;
-  @Inject private ApiKeys apiKeys;
+  @Inject private IdentityResolver identityResolver;
+  @Inject private SessionService sessionService;
+  @Inject private TokenSigningKeys signingKeys;
+  @Inject private ApiKeyService apiKeyService;
   @Inject private Time time;
 
   @Resource(lookup = "jdbc/control")
@@ -102,7 +102,7 @@ class ContainerIT {
 
   @Test
   void beansOfEveryModuleAreInjected() {
-    assertThat(watches.observer()).isEqualTo("inside");
+    assertThat(watches.instanceName()).isEqualTo("inside");
     assertThat(watches.all()).isEmpty();
     assertThat(live.clusters()).isEmpty();
     assertThat(inventory.clusters()).isEmpty();
@@ -181,11 +181,11 @@ class ContainerIT {
 
     int done = new RandomEdits(editor, seed).make(EDITS);
 
-    InventoryProof proof = StandaloneHistory.proveInventory(unshared);
+    InventoryVerification proof = StandaloneHistory.verifyInventory(unshared);
     assertThat(proof.told()).as("-Dhistory.seed=" + seed).isEqualTo(proof.stored());
     assertThat(done).as("edits that were done, of seed " + seed).isGreaterThan(EDITS / 4);
     editor.edit(clear, WRITE, EDITOR);
-    assertThat(StandaloneHistory.proveInventory(unshared).told()).isEqualTo("{}");
+    assertThat(StandaloneHistory.verifyInventory(unshared).told()).isEqualTo("{}");
     patience()
         .await("nothing to watch", () -> watches.all().isEmpty() && live.clusters().isEmpty());
   }
@@ -235,7 +235,7 @@ class ContainerIT {
     String token = tokens.signedWith(signingKeys.signer());
     assertThat(client.me(token).body()).contains("\"name\":\"admin\"");
 
-    sessions.end(tokens.session().id());
+    sessionService.end(tokens.session().id());
 
     assertThat(client.me(token).statusCode()).isEqualTo(401);
   }
@@ -261,7 +261,7 @@ class ContainerIT {
   void microProfileJwtChecksSignatureIssuerAndAudience() throws Exception {
     JwtConsumer mpJwt = JwtConsumer.create("defaultMpJwt");
     TokenFactory tokens = signIn();
-    TokenKey key = signingKeys.signer();
+    TokenSigningKey key = signingKeys.signer();
     String valid = tokens.signedWith(key);
 
     assertThat(mpJwt.createJwt(valid).getClaims().getSubject()).isEqualTo("admin");
@@ -279,14 +279,14 @@ class ContainerIT {
     Visitor client = new Visitor(port);
     TokenFactory tokens = signIn();
     patience().await("a shared key", () -> signingKeys.signer().signsFrom().isAfter(Instant.EPOCH));
-    TokenKey old = signingKeys.signer();
+    TokenSigningKey old = signingKeys.signer();
     String oldToken = tokens.signedWith(old);
     assertThat(client.me(oldToken).statusCode()).isEqualTo(200);
 
     sql().execute("update signing_key set signs_from = signs_from - interval '1 day'");
-    Supplier<Optional<TokenKey>> next =
+    Supplier<Optional<TokenSigningKey>> next =
         () ->
-            signingKeys.counting().stream()
+            signingKeys.accepted().stream()
                 .filter(key -> key.signsFrom().isAfter(old.signsFrom()))
                 .findAny();
     patience().await("the next key", () -> next.get().isPresent());
@@ -295,21 +295,21 @@ class ContainerIT {
 
     sql().execute("update signing_key set signs_from = signs_from - interval '1 hour'");
     patience()
-        .await("the old key to retire", () -> signingKeys.counting(old.id().toString()).isEmpty());
+        .await("the old key to retire", () -> signingKeys.accepted(old.id().toString()).isEmpty());
     assertThat(client.me(oldToken).statusCode()).isEqualTo(401);
   }
 
   @Test
   void anApiKeyIsAcceptedAsABearerCredential() throws Exception {
-    var key = apiKeys.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
+    var key = apiKeyService.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
 
     assertThat(new Visitor(port).me(key.secret()).body()).contains("\"name\":\"pipeline\"");
   }
 
   private TokenFactory signIn() {
-    var admin = identities.byPassword("admin", password).orElseThrow();
+    var admin = identityResolver.byPassword("admin", password).orElseThrow();
     return new TokenFactory(
-        sessions.begin(admin, new Client("127.0.0.1", "test")).session(), time.now());
+        sessionService.begin(admin, new SessionClient("127.0.0.1", "test")).session(), time.now());
   }
 
   private List<String> codes() {

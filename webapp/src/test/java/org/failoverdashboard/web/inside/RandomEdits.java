@@ -10,7 +10,7 @@ import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
@@ -76,7 +76,7 @@ final class RandomEdits {
   private long versionOfRegion(String code) {
     return editor.regions().stream()
         .filter(known -> code.equals(known.form().code()))
-        .mapToLong(Stored::version)
+        .mapToLong(VersionedForm::version)
         .findFirst()
         .orElse(0);
   }
@@ -84,7 +84,7 @@ final class RandomEdits {
   private long version(String cluster) {
     return editor.clusters().stream()
         .filter(known -> cluster.equals(known.form().name()))
-        .mapToLong(Stored::version)
+        .mapToLong(VersionedForm::version)
         .findFirst()
         .orElse(0);
   }
@@ -100,7 +100,7 @@ final class RandomEdits {
   }
 
   private PolicyForm policy() {
-    return PolicyForm.losing(random.nextLong(1L << 40), perhaps(random.nextLong(90_000)), null);
+    return PolicyForm.fastest(random.nextLong(1L << 40), perhaps(random.nextLong(90_000)), null);
   }
 
   private List<NodeForm> nodes(String cluster) {

@@ -8,7 +8,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jboss.arquillian.core.spi.LoadableExtension;
@@ -35,7 +35,7 @@ public final class TestServer implements LoadableExtension {
 
   private static void start() throws IOException {
     Time time = new SystemTime();
-    Path directory = Directories.passable("failover-inside");
+    Path directory = TempDirectories.passable("failover-inside");
     PostgresServer database =
         new PostgresServer(
             PostgresSettings.of("control", directory.resolve("control"), port(), PASSWORD), time);
@@ -61,6 +61,6 @@ public final class TestServer implements LoadableExtension {
   private static void end(PostgresServer database, RedisServer redis, Path directory) {
     redis.close();
     database.close();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

@@ -4,18 +4,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import org.failoverdashboard.access.api.Session;
-import org.failoverdashboard.access.api.TokenKey;
+import org.failoverdashboard.access.api.TokenSigningKey;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
 
 /** Signs access tokens for a session. The claims are spelled out to pin the released format. */
 record TokenFactory(Session session, Instant now) {
-  String signedWith(TokenKey key) throws JoseException {
+  String signedWith(TokenSigningKey key) throws JoseException {
     return signedWith(key, _ -> {});
   }
 
-  String signedWith(TokenKey key, Consumer<JwtClaims> change) throws JoseException {
+  String signedWith(TokenSigningKey key, Consumer<JwtClaims> change) throws JoseException {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer("failover-dashboard");
     claims.setAudience("failover-dashboard");

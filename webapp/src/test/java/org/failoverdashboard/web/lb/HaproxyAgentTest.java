@@ -8,7 +8,7 @@ import static org.failoverdashboard.web.Clusters.standby;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -139,8 +139,8 @@ class HaproxyAgentTest {
   }
 
   private static Optional<String> answer(ClusterView cluster, String question) {
-    LiveState live =
-        new LiveState() {
+    LiveClusterViews live =
+        new LiveClusterViews() {
           @Override
           public List<ClusterView> clusters() {
             return List.of(cluster);

@@ -8,8 +8,8 @@ import static org.failoverdashboard.web.Clusters.standby;
 import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
-import org.failoverdashboard.monitoring.api.routing.Verdict;
-import org.failoverdashboard.monitoring.api.routing.Verdict.Question;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VerdictTest {
   @Test
   void thePublishedPrimaryTakesWrites() {
-    assertThat(usable(orders(3, primary()), primary(), Question.PRIMARY)).isTrue();
+    assertThat(usable(orders(3, primary()), primary(), TrafficType.PRIMARY)).isTrue();
   }
 
   @Test
@@ -30,7 +30,7 @@ class VerdictTest {
     NodeView impostor = Clusters.node(2, "primary", NodeState.PRIMARY, 1_000, null, null);
     ClusterView cluster = orders(3, primary(), impostor);
 
-    assertThat(cluster.nodes().stream().filter(node -> usable(cluster, node, Question.PRIMARY)))
+    assertThat(cluster.nodes().stream().filter(node -> usable(cluster, node, TrafficType.PRIMARY)))
         .extracting(NodeView::name)
         .containsExactly("orders-1");
   }
@@ -54,7 +54,7 @@ class VerdictTest {
             promoted.id(),
             null);
 
-    assertThat(cluster.nodes().stream().filter(node -> usable(cluster, node, Question.PRIMARY)))
+    assertThat(cluster.nodes().stream().filter(node -> usable(cluster, node, TrafficType.PRIMARY)))
         .extracting(NodeView::name)
         .containsExactly("orders-2");
   }
@@ -66,7 +66,7 @@ class VerdictTest {
   void thePublishedPrimaryInAnyOtherStateGetsNoWrites(NodeState state) {
     NodeView primary = Clusters.node(1, "primary", state, 1_000, null, null);
 
-    assertThat(usable(orders(3, primary), primary, Question.PRIMARY)).isFalse();
+    assertThat(usable(orders(3, primary), primary, TrafficType.PRIMARY)).isFalse();
   }
 
   /** Nobody else takes them. */
@@ -76,16 +76,16 @@ class VerdictTest {
     NodeView old = Clusters.node(2, "primary", NodeState.MAINTENANCE, 1_000, null, null);
     ClusterView cluster = orders(3, primary, old);
 
-    assertThat(usable(cluster, primary, Question.PRIMARY)).isTrue();
-    assertThat(usable(cluster, old, Question.PRIMARY)).isFalse();
+    assertThat(usable(cluster, primary, TrafficType.PRIMARY)).isTrue();
+    assertThat(usable(cluster, old, TrafficType.PRIMARY)).isFalse();
   }
 
   @Test
   void readsGoToAStreamingStandbyAndNotToThePrimary() {
     ClusterView cluster = orders(3, primary(), standby(2, NodeState.STREAMING));
 
-    assertThat(usable(cluster, cluster.nodes().get(1), Question.REPLICA)).isTrue();
-    assertThat(usable(cluster, primary(), Question.REPLICA)).isFalse();
+    assertThat(usable(cluster, cluster.nodes().get(1), TrafficType.REPLICA)).isTrue();
+    assertThat(usable(cluster, primary(), TrafficType.REPLICA)).isFalse();
   }
 
   @ParameterizedTest
@@ -96,15 +96,15 @@ class VerdictTest {
     NodeView node = standby(2, state);
     ClusterView cluster = orders(3, primary(), node);
 
-    assertThat(usable(cluster, node, Question.REPLICA)).isFalse();
-    assertThat(usable(cluster, node, Question.ANY)).isFalse();
+    assertThat(usable(cluster, node, TrafficType.REPLICA)).isFalse();
+    assertThat(usable(cluster, node, TrafficType.ANY)).isFalse();
   }
 
   @Test
   void anyTakesThePrimaryAndStandbys() {
     ClusterView cluster = orders(3, primary(), standby(2, NodeState.LAGGING));
 
-    assertThat(cluster.nodes()).allMatch(node -> usable(cluster, node, Question.ANY));
+    assertThat(cluster.nodes()).allMatch(node -> usable(cluster, node, TrafficType.ANY));
   }
 
   @Test
@@ -138,11 +138,11 @@ class VerdictTest {
   }
 
   private static boolean within(NodeView node, String lag) {
-    return Verdict.of(orders(3, primary(), node), node, Question.REPLICA, MaxLag.parse(lag).get())
+    return RoutingDecision.of(orders(3, primary(), node), node, TrafficType.REPLICA, MaxLag.parse(lag).get())
         .usable();
   }
 
-  private static boolean usable(ClusterView cluster, NodeView node, Question question) {
-    return Verdict.of(cluster, node, question, null).usable();
+  private static boolean usable(ClusterView cluster, NodeView node, TrafficType trafficType) {
+    return RoutingDecision.of(cluster, node, trafficType, null).usable();
   }
 }

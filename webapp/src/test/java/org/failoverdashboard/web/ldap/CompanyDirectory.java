@@ -28,12 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.failoverdashboard.access.api.RoleMap;
+import org.failoverdashboard.access.api.GroupRoleMapping;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
+import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 
 /**
  * A real LDAP server with the people of a company, in this JVM: {@code ldap://} with StartTLS, and
@@ -219,21 +219,21 @@ public final class CompanyDirectory implements AutoCloseable {
   }
 
   LdapSettings settings() {
-    return settings(Secrecy.NONE);
+    return settings(LdapTlsMode.NONE);
   }
 
-  LdapSettings settings(Secrecy secrecy) {
-    return settings(AWAY, secrecy, LOOKUP_PASSWORD);
+  LdapSettings settings(LdapTlsMode ldapTlsMode) {
+    return settings(AWAY, ldapTlsMode, LOOKUP_PASSWORD);
   }
 
   /**
    * @param first server, which is asked before this one
    */
-  LdapSettings settings(HostPort first, Secrecy secrecy, String lookupPassword) {
-    int port = server.getListenPort(secrecy == Secrecy.TLS ? TLS : PLAIN);
+  LdapSettings settings(HostPort first, LdapTlsMode ldapTlsMode, String lookupPassword) {
+    int port = server.getListenPort(ldapTlsMode == LdapTlsMode.TLS ? TLS : PLAIN);
     return new LdapSettings(
         List.of(first, new HostPort("localhost", port)),
-        secrecy,
+        ldapTlsMode,
         Optional.of(LOOKUP),
         lookupPassword,
         "ou=people,dc=company",
@@ -242,7 +242,7 @@ public final class CompanyDirectory implements AutoCloseable {
         "memberOf",
         Optional.of("ou=groups,dc=company"),
         "directory",
-        new RoleMap(Map.of()),
+        new GroupRoleMapping(Map.of()),
         Duration.ofHours(1),
         Optional.empty());
   }

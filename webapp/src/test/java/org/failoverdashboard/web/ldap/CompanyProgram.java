@@ -5,21 +5,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.failoverdashboard.embedded.CertificateAuthority;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 
 /** The program in a real Liberty, which asks a real LDAP server over TLS. */
 final class CompanyProgram implements AutoCloseable {
-  private final Program program;
+  private final DashboardServer dashboardServer;
   private final CompanyDirectory people;
   private final Path directory;
 
-  private CompanyProgram(Program program, CompanyDirectory people, Path directory) {
-    this.program = program;
+  private CompanyProgram(DashboardServer dashboardServer, CompanyDirectory people, Path directory) {
+    this.dashboardServer = dashboardServer;
     this.people = people;
     this.directory = directory;
   }
@@ -36,20 +36,20 @@ final class CompanyProgram implements AutoCloseable {
   }
 
   /** The program alone, which answers. */
-  static Program started(Path directory, Map<String, String> environment) {
-    ProgramSettings settings = Programs.fresh(directory, environment);
-    Program program = Program.start(settings, new SystemTime());
+  static DashboardServer started(Path directory, Map<String, String> environment) {
+    DashboardServerSettings settings = Programs.fresh(directory, environment);
+    DashboardServer dashboardServer = DashboardServer.start(settings, new SystemTime());
     try {
-      program.awaitReady();
-      return program;
+      dashboardServer.awaitReady();
+      return dashboardServer;
     } catch (RuntimeException failed) {
-      program.kill();
+      dashboardServer.kill();
       throw failed;
     }
   }
 
-  Program program() {
-    return program;
+  DashboardServer program() {
+    return dashboardServer;
   }
 
   CompanyDirectory people() {
@@ -57,13 +57,13 @@ final class CompanyProgram implements AutoCloseable {
   }
 
   Browser browser() {
-    return new Browser(program.uri());
+    return new Browser(dashboardServer.uri());
   }
 
   @Override
   public void close() {
-    program.kill();
+    dashboardServer.kill();
     people.close();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

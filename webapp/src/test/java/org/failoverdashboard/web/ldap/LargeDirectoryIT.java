@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.access.Browser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,23 +52,23 @@ final class LargeDirectoryIT {
   @Test
   void everybodyHasTheRightsOfTheDivisionAtOnce(@TempDir Path directory) throws Exception {
     try (OpenLdap people = OpenLdap.start(directory, entries())) {
-      Program program = CompanyProgram.started(directory.resolve("program"), people.environment());
+      DashboardServer dashboardServer = CompanyProgram.started(directory.resolve("program"), people.environment());
       try {
-        measure(program);
+        measure(dashboardServer);
       } finally {
-        program.kill();
+        dashboardServer.kill();
       }
     }
   }
 
-  private static void measure(Program program) throws Exception {
+  private static void measure(DashboardServer dashboardServer) throws Exception {
     List<Long> taken = new ArrayList<>();
     for (int person = 0; taken.size() < FIRST + MEASURED; person++) {
       Set<String> rights = rights(person);
       if (rights.isEmpty()) {
         continue;
       }
-      Browser browser = new Browser(program.uri());
+      Browser browser = new Browser(dashboardServer.uri());
       long begun = System.nanoTime();
       browser.signIn("person" + person, PASSWORD);
       taken.add(System.nanoTime() - begun);

@@ -21,12 +21,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
-import org.failoverdashboard.access.api.Grant;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.web.company.RefusedException;
-import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
+import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,10 +50,10 @@ final class LdapDirectoryTest {
 
   @Test
   void whoShowsTheRightPasswordIsFoundWithGroups() throws Exception {
-    var found = directory.byPassword("lena", CompanyDirectory.PASSWORD).orElseThrow();
+    var ldapUser = directory.byPassword("lena", CompanyDirectory.PASSWORD).orElseThrow();
 
-    assertThat(found.subject()).isEqualTo("4711");
-    assertThat(found.groups()).contains("cn=ldap-dba,ou=groups,dc=company", "ldap-dba");
+    assertThat(ldapUser.subject()).isEqualTo("4711");
+    assertThat(ldapUser.groups()).contains("cn=ldap-dba,ou=groups,dc=company", "ldap-dba");
   }
 
   /** The person's identifier in Active Directory, and that of the domain's users, number 513. */
@@ -77,10 +77,10 @@ final class LdapDirectoryTest {
         "msds-memberOfTransitive: CN=Everybody,OU=Groups,DC=company",
         "objectSid:: AQIAAAAAAAUVAAAAAQIAAA==");
 
-    var found = directory.byPassword("ann", CompanyDirectory.PASSWORD).orElseThrow();
+    var ldapUser = directory.byPassword("ann", CompanyDirectory.PASSWORD).orElseThrow();
 
-    assertThat(found.subject()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
-    assertThat(found.groups())
+    assertThat(ldapUser.subject()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
+    assertThat(ldapUser.groups())
         .contains("domain users", "all dbas", "cn=all dbas,ou=groups,dc=company")
         .contains("db-viewers", "everybody");
   }
@@ -105,10 +105,10 @@ final class LdapDirectoryTest {
 
     assertThat(read.wrong()).isEmpty();
     LdapSettings settings = read.settings().orElseThrow();
-    var found = directory(settings).byPassword("ann", CompanyDirectory.PASSWORD).orElseThrow();
-    assertThat(found.subject()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
-    assertThat(settings.roles().grants(found.groups()))
-        .containsExactly(Grant.everywhere(Role.ADMIN));
+    var ldapUser = directory(settings).byPassword("ann", CompanyDirectory.PASSWORD).orElseThrow();
+    assertThat(ldapUser.subject()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
+    assertThat(settings.roles().grants(ldapUser.groups()))
+        .containsExactly(RoleGrant.everywhere(Role.ADMIN));
   }
 
   /** The identifier of Active Directory's accounts, and that of eDirectory. */
@@ -132,7 +132,7 @@ final class LdapDirectoryTest {
             .orElseThrow();
 
     assertThat(directory(settings).byPassword("ann", CompanyDirectory.PASSWORD))
-        .hasValueSatisfying(found -> assertThat(found.subject()).isEqualTo(read));
+        .hasValueSatisfying(ldapUser -> assertThat(ldapUser.subject()).isEqualTo(read));
   }
 
   /** Where people's entries name no group, or groups are in groups. */
@@ -232,7 +232,7 @@ final class LdapDirectoryTest {
         new PasswordExpiredControl());
 
     assertThatThrownBy(() -> directory.byPassword("lena", CompanyDirectory.PASSWORD))
-        .isInstanceOf(RefusedException.class);
+        .isInstanceOf(SignInRefusedException.class);
   }
 
   @Test
@@ -262,7 +262,7 @@ final class LdapDirectoryTest {
         ExecutorService people = Executors.newFixedThreadPool(4)) {
       fill(silent, waiting);
       LdapDirectory asked = after(new HostPort("127.0.0.1", silent.getLocalPort()));
-      Callable<Optional<LdapDirectory.Found>> signIn =
+      Callable<Optional<LdapDirectory.LdapUser>> signIn =
           () -> asked.byPassword("lena", CompanyDirectory.PASSWORD);
 
       for (var found :
@@ -307,7 +307,7 @@ final class LdapDirectoryTest {
   }
 
   private LdapDirectory after(HostPort first) {
-    return directory(company.settings(first, Secrecy.NONE, CompanyDirectory.LOOKUP_PASSWORD));
+    return directory(company.settings(first, LdapTlsMode.NONE, CompanyDirectory.LOOKUP_PASSWORD));
   }
 
   private static LdapDirectory directory(LdapSettings settings) {
@@ -316,7 +316,7 @@ final class LdapDirectoryTest {
 
   @Test
   void whoLooksPeopleUpMustBeLetIn() {
-    LdapDirectory refused = directory(company.settings(AWAY, Secrecy.NONE, "not the password"));
+    LdapDirectory refused = directory(company.settings(AWAY, LdapTlsMode.NONE, "not the password"));
 
     assertThatThrownBy(() -> refused.byPassword("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(LDAPException.class);

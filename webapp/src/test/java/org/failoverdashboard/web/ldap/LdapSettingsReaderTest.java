@@ -35,7 +35,7 @@ final class LdapSettingsReaderTest {
 
     LdapSettings settings = read().settings().orElseThrow();
 
-    assertThat(settings.secrecy()).isEqualTo(LdapSettings.Secrecy.START_TLS);
+    assertThat(settings.secrecy()).isEqualTo(LdapSettings.LdapTlsMode.START_TLS);
     assertThat(settings.issuer()).isEqualTo("ldap://ldap.example.com:389");
   }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.web.company.TrustedSockets;
-import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
+import org.failoverdashboard.web.company.TlsSocketFactories;
+import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -37,11 +37,11 @@ final class LdapTlsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(value = Secrecy.class, mode = Mode.EXCLUDE, names = "NONE")
-  void whoeverShowsARightCertificateIsAsked(Secrecy secrecy) throws Exception {
+  @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
+  void whoeverShowsARightCertificateIsAsked(LdapTlsMode ldapTlsMode) throws Exception {
     try (CompanyDirectory company =
-        CompanyDirectory.start(authority.sign("right-" + secrecy, "dns:localhost"))) {
-      LdapDirectory directory = directory(company.settings(secrecy), authority);
+        CompanyDirectory.start(authority.sign("right-" + ldapTlsMode, "dns:localhost"))) {
+      LdapDirectory directory = directory(company.settings(ldapTlsMode), authority);
 
       assertThat(directory.byPassword("lena", CompanyDirectory.PASSWORD)).isPresent();
       assertThat(directory.byPassword("lena", "wrong")).isEmpty();
@@ -49,40 +49,40 @@ final class LdapTlsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(value = Secrecy.class, mode = Mode.EXCLUDE, names = "NONE")
-  void aCertificateOfAnotherHostIsNone(Secrecy secrecy) {
+  @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
+  void aCertificateOfAnotherHostIsNone(LdapTlsMode ldapTlsMode) {
     try (CompanyDirectory company =
-        CompanyDirectory.start(authority.sign("other-" + secrecy, "dns:ldap.example.com"))) {
-      refused(company, secrecy, authority, "localhost");
+        CompanyDirectory.start(authority.sign("other-" + ldapTlsMode, "dns:ldap.example.com"))) {
+      refused(company, ldapTlsMode, authority, "localhost");
     }
   }
 
   @ParameterizedTest
-  @EnumSource(value = Secrecy.class, mode = Mode.EXCLUDE, names = "NONE")
-  void aCertificateByAnotherAuthorityIsNone(Secrecy secrecy) {
+  @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
+  void aCertificateByAnotherAuthorityIsNone(LdapTlsMode ldapTlsMode) {
     try (CompanyDirectory company =
-        CompanyDirectory.start(authority.sign("foreign-" + secrecy, "dns:localhost"))) {
-      refused(company, secrecy, another, "PKIX path");
+        CompanyDirectory.start(authority.sign("foreign-" + ldapTlsMode, "dns:localhost"))) {
+      refused(company, ldapTlsMode, another, "PKIX path");
     }
   }
 
   @Test
   void aDirectoryThatRefusesStartTlsIsToldNothing() {
     try (CompanyDirectory company = CompanyDirectory.start()) {
-      refused(company, Secrecy.START_TLS, authority, "");
+      refused(company, LdapTlsMode.START_TLS, authority, "");
     }
   }
 
   /** Its machine takes connections, and its program says nothing. */
   @ParameterizedTest
-  @EnumSource(value = Secrecy.class, mode = Mode.EXCLUDE, names = "NONE")
-  void aServerThatIsStoppedInItsTracksIsLeftForTheNext(Secrecy secrecy) throws Exception {
+  @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
+  void aServerThatIsStoppedInItsTracksIsLeftForTheNext(LdapTlsMode ldapTlsMode) throws Exception {
     try (ServerSocket stopped = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         CompanyDirectory company =
-            CompanyDirectory.start(authority.sign("next-" + secrecy, "dns:localhost"))) {
+            CompanyDirectory.start(authority.sign("next-" + ldapTlsMode, "dns:localhost"))) {
       HostPort first = new HostPort("localhost", stopped.getLocalPort());
       LdapDirectory directory =
-          directory(company.settings(first, secrecy, CompanyDirectory.LOOKUP_PASSWORD), authority);
+          directory(company.settings(first, ldapTlsMode, CompanyDirectory.LOOKUP_PASSWORD), authority);
 
       assertTimeoutPreemptively(
           Duration.ofSeconds(5),
@@ -91,9 +91,9 @@ final class LdapTlsTest {
   }
 
   private static void refused(
-      CompanyDirectory company, Secrecy secrecy, CertificateAuthority trusted, String why) {
+      CompanyDirectory company, LdapTlsMode ldapTlsMode, CertificateAuthority trusted, String why) {
     assertThatThrownBy(() ->
-            directory(company.settings(secrecy), trusted)
+            directory(company.settings(ldapTlsMode), trusted)
                 .byPassword("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(LDAPException.class)
         .hasMessageContaining(why);
@@ -103,6 +103,6 @@ final class LdapTlsTest {
   private static LdapDirectory directory(LdapSettings settings, CertificateAuthority trusted)
       throws IOException {
     return new LdapDirectory(
-        settings, TrustedSockets.of(Optional.of(trusted.file().toString())), new SystemTime());
+        settings, TlsSocketFactories.of(Optional.of(trusted.file().toString())), new SystemTime());
   }
 }

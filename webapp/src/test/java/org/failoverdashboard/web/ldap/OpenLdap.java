@@ -15,7 +15,7 @@ import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -82,7 +82,7 @@ final class OpenLdap implements AutoCloseable {
     int port = PortAllocator.shared().next();
     ChildProcess process =
         ChildProcess.start(
-            new RunAs.Myself(),
+            new ProcessUser.CurrentOsUser(),
             List.of(
                 SLAPD,
                 "-d",

@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.web.live.Message.Audience;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.web.live.SerializedPush.Audience;
 import org.junit.jupiter.api.Test;
 
 class BrowserChannelTest {
   private final FakeWire slow = FakeWire.slow();
   private final Told told = new Told();
   private final BrowserChannel channel =
-      new BrowserChannel(slow, Visible.EVERYTHING, new BrowserChannel.Room(3, 3), told);
+      new BrowserChannel(slow, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 3), told);
 
   @Test
   void aSlowBrowserGetsTheNewestStateOfEachClusterInOrderAndInOneFrame() {
@@ -35,7 +35,7 @@ class BrowserChannelTest {
   @Test
   void aBrowserThatIsAMomentLateGetsAllOfItTogether() {
     offer("on its way", 0);
-    channel.offer(List.of(Frame.of(List.of(message("orders", 1), message("catalog", 2)))));
+    channel.offer(List.of(WebSocketFrame.of(List.of(message("orders", 1), message("catalog", 2)))));
     offer("orders", 3);
 
     slow.catchUp();
@@ -70,18 +70,18 @@ class BrowserChannelTest {
 
   @Test
   void whatTwoBrowsersGetTogetherIsPutTogetherOnce() {
-    List<Frame> frames = List.of(Frame.of(message("orders", 1)), Frame.of(message("catalog", 2)));
+    List<WebSocketFrame> frames = List.of(WebSocketFrame.of(message("orders", 1)), WebSocketFrame.of(message("catalog", 2)));
 
-    Frame together = Frame.takeTogether(new ArrayDeque<>(frames));
+    WebSocketFrame together = WebSocketFrame.takeTogether(new ArrayDeque<>(frames));
 
     assertThat(together.messages()).hasSize(2);
-    assertThat(Frame.takeTogether(new ArrayDeque<>(frames))).isSameAs(together);
-    assertThat(Frame.takeTogether(new ArrayDeque<>(frames.subList(0, 1)))).isSameAs(frames.get(0));
+    assertThat(WebSocketFrame.takeTogether(new ArrayDeque<>(frames))).isSameAs(together);
+    assertThat(WebSocketFrame.takeTogether(new ArrayDeque<>(frames.subList(0, 1)))).isSameAs(frames.get(0));
   }
 
   @Test
   void aFrameThatNothingWaitsBeforeIsSentAsItIs() {
-    Frame frame = Frame.of(List.of(message("orders", 1), message("catalog", 2)));
+    WebSocketFrame frame = WebSocketFrame.of(List.of(message("orders", 1), message("catalog", 2)));
 
     channel.offer(List.of(frame));
 
@@ -124,24 +124,24 @@ class BrowserChannelTest {
 
   @Test
   void aBurstGoesInFramesOfBoundedLengthWhoeverWaitsForIt() {
-    List<Message> burst =
+    List<SerializedPush> burst =
         IntStream.range(0, 5).mapToObj(i -> longMessage("event " + i, i)).toList();
     FakeWire fast = FakeWire.fast();
-    new BrowserChannel(fast, Visible.EVERYTHING, new BrowserChannel.Room(3, 10), told)
-        .offer(Frame.split(burst));
+    new BrowserChannel(fast, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), told)
+        .offer(WebSocketFrame.split(burst));
     BrowserChannel waits =
-        new BrowserChannel(slow, Visible.EVERYTHING, new BrowserChannel.Room(3, 10), told);
+        new BrowserChannel(slow, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), told);
     List.of("on its way", "a", "b", "c")
-        .forEach(key -> waits.offer(List.of(Frame.of(message(key, 1)))));
-    waits.offer(Frame.split(burst));
+        .forEach(key -> waits.offer(List.of(WebSocketFrame.of(message(key, 1)))));
+    waits.offer(WebSocketFrame.split(burst));
     slow.catchUp();
 
-    assertThat(fast.sent).hasSize(3).allMatch(text -> text.length() <= Frame.LONGEST);
-    assertThat(slow.sent).hasSize(4).allMatch(text -> text.length() <= Frame.LONGEST);
+    assertThat(fast.sent).hasSize(3).allMatch(text -> text.length() <= WebSocketFrame.LONGEST);
+    assertThat(slow.sent).hasSize(4).allMatch(text -> text.length() <= WebSocketFrame.LONGEST);
   }
 
-  private static Message longMessage(String key, long seq) {
-    return new Message(key, seq, key + "x".repeat(Frame.LONGEST / 2 - 100), 0, Audience.EVERYBODY);
+  private static SerializedPush longMessage(String key, long seq) {
+    return new SerializedPush(key, seq, key + "x".repeat(WebSocketFrame.LONGEST / 2 - 100), 0, Audience.EVERYBODY);
   }
 
   @Test
@@ -212,44 +212,44 @@ class BrowserChannelTest {
     Told again =
         new Told() {
           @Override
-          public void sent(Frame frame) {
+          public void sent(WebSocketFrame frame) {
             super.sent(frame);
             if (frames.size() < 100_000) {
-              self[0].offer(List.of(Frame.of(message("event", frames.size()))));
+              self[0].offer(List.of(WebSocketFrame.of(message("event", frames.size()))));
             }
           }
         };
     self[0] =
         new BrowserChannel(
-            FakeWire.fast(), Visible.EVERYTHING, new BrowserChannel.Room(3, 3), again);
+            FakeWire.fast(), VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 3), again);
 
-    self[0].offer(List.of(Frame.of(message("event", 0))));
+    self[0].offer(List.of(WebSocketFrame.of(message("event", 0))));
 
     assertThat(again.frames).hasSize(100_000);
   }
 
   private void offer(String key, long seq) {
-    channel.offer(List.of(Frame.of(message(key, seq))));
+    channel.offer(List.of(WebSocketFrame.of(message(key, seq))));
   }
 
   private void restart(String key, long seq) {
-    channel.restart(List.of(Frame.of(message(key, seq))));
+    channel.restart(List.of(WebSocketFrame.of(message(key, seq))));
   }
 
-  private static List<Frame> parts(String... keys) {
-    return Stream.of(keys).map(key -> Frame.of(message(key, 1))).toList();
+  private static List<WebSocketFrame> parts(String... keys) {
+    return Stream.of(keys).map(key -> WebSocketFrame.of(message(key, 1))).toList();
   }
 
-  private static Message message(String key, long seq) {
-    return new Message(key, seq, key + " " + seq, 0, Audience.EVERYBODY);
+  private static SerializedPush message(String key, long seq) {
+    return new SerializedPush(key, seq, key + " " + seq, 0, Audience.EVERYBODY);
   }
 
   private static class Told implements BrowserChannel.Listener {
-    final List<Frame> frames = new ArrayList<>();
+    final List<WebSocketFrame> frames = new ArrayList<>();
     int readAgain;
 
     @Override
-    public void sent(Frame frame) {
+    public void sent(WebSocketFrame frame) {
       frames.add(frame);
     }
 

@@ -12,7 +12,7 @@ final class FakeWire implements Wire {
   private final boolean slow;
   final List<String> sent = new ArrayList<>();
   private @Nullable Consumer<@Nullable Throwable> underWay;
-  private @Nullable Supplier<@Nullable Frame> awaitsTurn;
+  private @Nullable Supplier<@Nullable WebSocketFrame> awaitsTurn;
   private boolean inLine;
   int closedWith;
 
@@ -29,7 +29,7 @@ final class FakeWire implements Wire {
   }
 
   @Override
-  public void send(Supplier<@Nullable Frame> next, Consumer<@Nullable Throwable> done) {
+  public void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done) {
     if (underWay != null) {
       throw new IllegalStateException("two sends at once");
     }
@@ -53,7 +53,7 @@ final class FakeWire implements Wire {
 
   /** Takes what there is for it now, at once. */
   void itsTurn() {
-    Supplier<@Nullable Frame> next = awaitsTurn;
+    Supplier<@Nullable WebSocketFrame> next = awaitsTurn;
     awaitsTurn = null;
     if (next != null) {
       take(next);
@@ -61,8 +61,8 @@ final class FakeWire implements Wire {
     }
   }
 
-  private void take(Supplier<@Nullable Frame> next) {
-    Frame frame = next.get();
+  private void take(Supplier<@Nullable WebSocketFrame> next) {
+    WebSocketFrame frame = next.get();
     if (frame != null) {
       sent.add(frame.text());
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -23,30 +23,30 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.web.Clusters;
-import org.failoverdashboard.web.json.Json;
+import org.failoverdashboard.web.json.JsonMapperProducer;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.Picture;
-import org.failoverdashboard.web.live.status.Picture.Degraded;
+import org.failoverdashboard.web.live.status.DashboardState;
+import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LiveFeedTest {
-  private static final Visible ONLY_ORDERS = Visible.only(Set.of("orders"));
-  private static final Visible ONLY_CATALOG = Visible.only(Set.of("catalog"));
+  private static final VisibleClusters ONLY_ORDERS = VisibleClusters.only(Set.of("orders"));
+  private static final VisibleClusters ONLY_CATALOG = VisibleClusters.only(Set.of("catalog"));
 
-  private final ObjectMapper json = new Json().mapper();
+  private final ObjectMapper json = new JsonMapperProducer().mapper();
   private final ManualTime time = new ManualTime();
   private int pictures;
   private Duration pictureTakes = Duration.ZERO;
   private final LiveFeed feed =
       new LiveFeed(
           "epoch",
-          visible -> {
+          visibleClusters -> {
             pictures++;
             time.pass(pictureTakes);
-            return new Picture(
+            return new DashboardState(
                 "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
                 List.of());
           },
@@ -73,7 +73,7 @@ class LiveFeedTest {
   @Test
   void readinessNeverBringsBackAViewThatIsOutOfDate() {
     FakeWire browser = join(null);
-    Pacer.Due looked = now(orders(1, primary()));
+    UpdateThrottle.Due looked = now(orders(1, primary()));
     time.pass(Duration.ofMillis(1));
     change(2);
     time.pass(Duration.ofMillis(1));
@@ -91,7 +91,7 @@ class LiveFeedTest {
     FakeWire browser = join(null);
     Instant at = time.now().minusSeconds(7);
 
-    feed.accept(new Change.ViewChanged(new Pacer.Due(orders(1, primary()), at, time.nanoTime())));
+    feed.accept(new Change.ViewChanged(new UpdateThrottle.Due(orders(1, primary()), at, time.nanoTime())));
     feed.flush();
 
     assertThat(Instant.parse(read(browser, 1).get("at").asText())).isEqualTo(at);
@@ -326,7 +326,7 @@ class LiveFeedTest {
   void aBrowserThatReadsAgainAfterTooMuchGetsTheNewestState() {
     FakeWire wire = FakeWire.slow();
     BrowserChannel channel =
-        new BrowserChannel(wire, Visible.EVERYTHING, new BrowserChannel.Room(3, 2), new Deaf());
+        new BrowserChannel(wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 2), new Deaf());
     feed.accept(new Change.Joined(channel, null));
     feed.flush();
     for (int i = 0; i < 4; i++) {
@@ -389,7 +389,7 @@ class LiveFeedTest {
   void whoLeftIsNotSentToAnyMore() {
     FakeWire wire = FakeWire.fast();
     BrowserChannel channel =
-        new BrowserChannel(wire, Visible.EVERYTHING, new BrowserChannel.Room(3, 10), new Deaf());
+        new BrowserChannel(wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), new Deaf());
     feed.accept(new Change.Joined(channel, null));
     feed.flush();
 
@@ -476,14 +476,14 @@ class LiveFeedTest {
   }
 
   private FakeWire join(Change.@Nullable Seen seen) {
-    return join(Visible.EVERYTHING, seen);
+    return join(VisibleClusters.EVERYTHING, seen);
   }
 
-  private FakeWire join(Visible visible, Change.@Nullable Seen seen) {
+  private FakeWire join(VisibleClusters visibleClusters, Change.@Nullable Seen seen) {
     FakeWire wire = FakeWire.fast();
     feed.accept(
         new Change.Joined(
-            new BrowserChannel(wire, visible, new BrowserChannel.Room(3, 100), new Deaf()), seen));
+            new BrowserChannel(wire, visibleClusters, new BrowserChannel.Room(3, 100), new Deaf()), seen));
     feed.flush();
     return wire;
   }
@@ -494,8 +494,8 @@ class LiveFeedTest {
     feed.flush();
   }
 
-  private Pacer.Due now(ClusterView view) {
-    return new Pacer.Due(view, time.now(), time.nanoTime());
+  private UpdateThrottle.Due now(ClusterView view) {
+    return new UpdateThrottle.Due(view, time.now(), time.nanoTime());
   }
 
   private void happen(long number) {
@@ -535,7 +535,7 @@ class LiveFeedTest {
   /** Whom nothing is told of a channel. */
   private static final class Deaf implements BrowserChannel.Listener {
     @Override
-    public void sent(Frame frame) {}
+    public void sent(WebSocketFrame frame) {}
 
     @Override
     public void readsAgain(BrowserChannel channel) {}

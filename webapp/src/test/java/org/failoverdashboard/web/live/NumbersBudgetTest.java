@@ -2,13 +2,13 @@ package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.web.live.Pacer.NumbersBudget;
+import org.failoverdashboard.web.live.UpdateThrottle.MetricsBandwidthBudget;
 import org.junit.jupiter.api.Test;
 
 class NumbersBudgetTest {
   private static final long MS = 1_000_000;
 
-  private final NumbersBudget budget = new NumbersBudget();
+  private final MetricsBandwidthBudget budget = new MetricsBandwidthBudget();
 
   @Test
   void aFewBrowsersGetEveryNumberTenTimesASecond() {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
-import org.failoverdashboard.web.live.Message.Audience;
+import org.failoverdashboard.web.live.SerializedPush.Audience;
 import org.junit.jupiter.api.Test;
 
 class PackedTest {
@@ -15,7 +15,7 @@ class PackedTest {
 
   @Test
   void isTheSameTextInAFractionOfTheBytes() throws DataFormatException {
-    ByteBuffer packed = Frame.of(message(LONG)).packed().orElseThrow();
+    ByteBuffer packed = WebSocketFrame.of(message(LONG)).packed().orElseThrow();
 
     assertThat(packed.remaining()).isLessThan(LONG.length() / 10);
     assertThat(unpacked(packed)).isEqualTo(LONG);
@@ -23,7 +23,7 @@ class PackedTest {
 
   @Test
   void eachBrowserReadsItFromItsBeginning() throws DataFormatException {
-    Frame frame = Frame.of(message(LONG));
+    WebSocketFrame frame = WebSocketFrame.of(message(LONG));
     unpacked(frame.packed().orElseThrow());
 
     assertThat(unpacked(frame.packed().orElseThrow())).isEqualTo(LONG);
@@ -31,12 +31,12 @@ class PackedTest {
 
   @Test
   void whatIsShortOrGoesToOneBrowserOnlyIsNotPacked() {
-    assertThat(Frame.of(message("{\"type\":\"pulse\"}")).packed()).isEmpty();
-    assertThat(Frame.forOne(List.of(message(LONG))).packed()).isEmpty();
+    assertThat(WebSocketFrame.of(message("{\"type\":\"pulse\"}")).packed()).isEmpty();
+    assertThat(WebSocketFrame.forOne(List.of(message(LONG))).packed()).isEmpty();
   }
 
-  private static Message message(String text) {
-    return new Message("key", 1, text, 0, Audience.EVERYBODY);
+  private static SerializedPush message(String text) {
+    return new SerializedPush("key", 1, text, 0, Audience.EVERYBODY);
   }
 
   private static String unpacked(ByteBuffer packed) throws DataFormatException {

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.web.Clusters;
-import org.failoverdashboard.web.live.Push.Slice;
+import org.failoverdashboard.web.live.PushMessage.Slice;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.Picture;
+import org.failoverdashboard.web.live.status.DashboardState;
 import org.junit.jupiter.api.Test;
 
 class SlicesTest {
   @Test
   void anEmptyInstallationIsOneSlice() {
-    List<Slice> slices = Snapshots.slices(picture(0, 0));
+    List<Slice> slices = DashboardSnapshotCache.slices(picture(0, 0));
 
     assertThat(slices).hasSize(1);
     assertThat(slices.getFirst().clusters()).isEmpty();
@@ -24,9 +24,9 @@ class SlicesTest {
 
   @Test
   void everythingStandsInOneSliceAndInItsOrder() {
-    Picture whole = picture(120, 70);
+    DashboardState whole = picture(120, 70);
 
-    List<Slice> slices = Snapshots.slices(whole);
+    List<Slice> slices = DashboardSnapshotCache.slices(whole);
 
     assertThat(slices).extracting(slice -> slice.clusters().size()).containsExactly(50, 50, 20);
     assertThat(slices.stream().flatMap(slice -> slice.clusters().stream()))
@@ -37,11 +37,11 @@ class SlicesTest {
 
   @Test
   void whatIsLongestSaysHowManyThereAre() {
-    assertThat(Snapshots.slices(picture(1, 51))).hasSize(2);
-    assertThat(Snapshots.slices(picture(50, 50))).hasSize(1);
+    assertThat(DashboardSnapshotCache.slices(picture(1, 51))).hasSize(2);
+    assertThat(DashboardSnapshotCache.slices(picture(50, 50))).hasSize(1);
   }
 
-  private static Picture picture(int clusters, int sights) {
+  private static DashboardState picture(int clusters, int sights) {
     ClusterStatus one = ClusterStatus.of(Clusters.orders(1, Clusters.primary()), null);
     List<ObserverStatus.Sees> sees =
         IntStream.range(0, sights)
@@ -49,7 +49,7 @@ class SlicesTest {
                 new ObserverStatus.Sees(
                     "cluster-" + i, i, Diagnosis.Kind.HEALTHY, "seen", List.of()))
             .toList();
-    return new Picture(
+    return new DashboardState(
         "here",
         List.of(new ObserverStatus("here", true, true, false, Instant.EPOCH, 0, sees)),
         IntStream.range(0, clusters)

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
@@ -56,8 +56,8 @@ final class TelemetryIT {
     environment.put("FAILOVER_CONF", conf.toString());
     environment.put("FAILOVER_ALERTS_CA_FILE", "/no/such/file.pem");
     Time time = new SystemTime();
-    try (Program program = Program.start(Programs.fresh(directory, environment), time)) {
-      program.awaitReady();
+    try (DashboardServer dashboardServer = DashboardServer.start(Programs.fresh(directory, environment), time)) {
+      dashboardServer.awaitReady();
       new Await(time)
           .until(
               "a message and its exception",
@@ -65,7 +65,7 @@ final class TelemetryIT {
                   taken
                       .getOrDefault("/v1/logs", "")
                       .matches("(?s).*FAILOVER_ALERTS_CA_FILE is ignored.*NoSuchFileException.*"));
-      assertThat(ProgramClient.of(program).get("/api/v1/errors").findValuesAsText("cause"))
+      assertThat(DashboardClient.of(dashboardServer).get("/api/v1/errors").findValuesAsText("cause"))
           .contains("java.nio.file.NoSuchFileException");
     } finally {
       collector.stop(0);

@@ -40,8 +40,8 @@ class ClusterMetricsTest {
     assertThat(gauges(before)).contains("failover_node_up", "failover_node_role");
     assertThat(gauges(off)).doesNotContain("failover_node_up").contains("failover_node_role");
     assertThat(gauges(cluster(NodeState.DOWN, null))).contains("failover_node_up");
-    assertThat(new ClusterMetrics.Told(before).covers(off)).isFalse();
-    assertThat(new ClusterMetrics.Told(off).covers(off)).isTrue();
+    assertThat(new ClusterMetrics.GaugeSource(before).covers(off)).isFalse();
+    assertThat(new ClusterMetrics.GaugeSource(off).covers(off)).isTrue();
   }
 
   private static Set<String> gauges(ClusterView cluster) {
@@ -55,7 +55,7 @@ class ClusterMetricsTest {
                   names.add(((Metadata) arguments[0]).getName());
                   return null;
                 });
-    ClusterMetrics.ofNode(registry, new ClusterMetrics.Told(cluster), cluster.nodes().getFirst());
+    ClusterMetrics.ofNode(registry, new ClusterMetrics.GaugeSource(cluster), cluster.nodes().getFirst());
     return names;
   }
 

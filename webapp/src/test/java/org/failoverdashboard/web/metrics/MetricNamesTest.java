@@ -30,7 +30,7 @@ final class MetricNamesTest {
           "failover_incidents_open state", Incident.State.values(),
           "failover_incidents_total kind", Incident.Kind.values(),
           "failover_incidents_total outcome", OutageMetrics.Outcome.values(),
-          "failover_access_denied_total kind", DeniedMetrics.Kind.values());
+          "failover_access_denied_total kind", AccessDeniedMetrics.Kind.values());
 
   @Test
   void keepsEveryPublishedName() throws IOException {

@@ -26,7 +26,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -147,7 +147,7 @@ final class MetricsIT {
 
   @Test
   void prometheusFindsTheExportersOfAllServers() throws Exception {
-    Program program = system.program().program();
+    DashboardServer dashboardServer = system.program().program();
     Path configuration = system.directory("metrics").resolve("prometheus.yml");
     Files.writeString(
         configuration,
@@ -159,7 +159,7 @@ final class MetricsIT {
                 basic_auth: {username: admin, password: "%s"}
         """
             .formatted(
-                program.uri().resolve("/sd/v1/prometheus?port=9188"), program.adminPassword()));
+                dashboardServer.uri().resolve("/sd/v1/prometheus?port=9188"), dashboardServer.adminPassword()));
 
     String found = promtool("check", "service-discovery", configuration.toString(), "postgres");
 
@@ -247,7 +247,7 @@ final class MetricsIT {
   }
 
   private String scraped() {
-    Program program = system.program().program();
+    DashboardServer dashboardServer = system.program().program();
     try (Playwright playwright = Playwright.create()) {
       APIRequestContext reader =
           playwright
@@ -255,9 +255,9 @@ final class MetricsIT {
               .newContext(new APIRequest.NewContextOptions().setIgnoreHTTPSErrors(true));
       return reader
           .get(
-              "https://127.0.0.1:" + program.httpsPort() + "/metrics",
+              "https://127.0.0.1:" + dashboardServer.httpsPort() + "/metrics",
               RequestOptions.create()
-                  .setHeader("Authorization", Programs.basic("metrics", program.metricsPassword())))
+                  .setHeader("Authorization", Programs.basic("metrics", dashboardServer.metricsPassword())))
           .text();
     }
   }

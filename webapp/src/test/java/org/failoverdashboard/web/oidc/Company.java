@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
@@ -20,14 +20,14 @@ final class Company implements AutoCloseable {
   static final String ROLES =
       "viewers=viewer; on-call=operator; orders-team=viewer operator:orders";
 
-  private final Program program;
+  private final DashboardServer dashboardServer;
   private final Keycloak keycloak;
   private final CompanyDirectory people;
   private final Path directory;
 
-  private Company(Program program, Keycloak keycloak, CompanyDirectory people, Path directory) {
+  private Company(DashboardServer dashboardServer, Keycloak keycloak, CompanyDirectory people, Path directory) {
     this.people = people;
-    this.program = program;
+    this.dashboardServer = dashboardServer;
     this.keycloak = keycloak;
     this.directory = directory;
   }
@@ -42,10 +42,10 @@ final class Company implements AutoCloseable {
     Keycloak keycloak =
         Keycloak.start(URI.create("http://127.0.0.1:" + http), directory, provider, time);
     try {
-      Program program = program(directory, http, environment(provider, people), time);
-      program.awaitReady();
+      DashboardServer dashboardServer = program(directory, http, environment(provider, people), time);
+      dashboardServer.awaitReady();
       keycloak.awaitReady();
-      return new Company(program, keycloak, people, directory);
+      return new Company(dashboardServer, keycloak, people, directory);
     } catch (RuntimeException | InterruptedException failed) {
       keycloak.close();
       throw failed;
@@ -64,9 +64,9 @@ final class Company implements AutoCloseable {
     return environment;
   }
 
-  static Program program(Path directory, int http, Map<String, String> environment, Time time) {
-    return Program.start(
-        new ProgramSettings(
+  static DashboardServer program(Path directory, int http, Map<String, String> environment, Time time) {
+    return DashboardServer.start(
+        new DashboardServerSettings(
             Programs.REPOSITORY,
             directory.resolve("program"),
             http,
@@ -76,8 +76,8 @@ final class Company implements AutoCloseable {
         time);
   }
 
-  Program program() {
-    return program;
+  DashboardServer program() {
+    return dashboardServer;
   }
 
   Keycloak keycloak() {
@@ -91,7 +91,7 @@ final class Company implements AutoCloseable {
 
   /** As if the time of all sessions of that person were over. */
   void expire(String person) {
-    Programs.control(program)
+    Programs.control(dashboardServer)
         .update(
             "update person_session set ends_at = now() - interval '1 second' where person = ?",
             person);
@@ -99,9 +99,9 @@ final class Company implements AutoCloseable {
 
   @Override
   public void close() {
-    program.kill();
+    dashboardServer.kill();
     keycloak.close();
     people.close();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

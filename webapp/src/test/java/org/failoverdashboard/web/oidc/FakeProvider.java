@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.access.api.RoleMap;
+import org.failoverdashboard.access.api.GroupRoleMapping;
 
 /** A provider over real HTTP that says whatever a test wants it to. */
 final class FakeProvider implements AutoCloseable {
@@ -142,10 +142,10 @@ final class FakeProvider implements AutoCloseable {
         Optional.empty());
   }
 
-  private static RoleMap roles() {
+  private static GroupRoleMapping roles() {
     try {
-      return RoleMap.parse("dba=admin");
-    } catch (RoleMap.BadRoleMapException bad) {
+      return GroupRoleMapping.parse("dba=admin");
+    } catch (GroupRoleMapping.BadRoleMapException bad) {
       throw new AssertionError(bad);
     }
   }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.embedded.ChildProcess;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -112,7 +112,7 @@ final class Keycloak implements AutoCloseable {
             "--http-port=" + port,
             "--hostname=" + base));
     return new Keycloak(
-        ChildProcess.start(new RunAs.Myself(), command, ENVIRONMENT, HOME, log), base, time);
+        ChildProcess.start(new ProcessUser.CurrentOsUser(), command, ENVIRONMENT, HOME, log), base, time);
   }
 
   private static void build(Path log, Time time) throws IOException, InterruptedException {
@@ -121,7 +121,7 @@ final class Keycloak implements AutoCloseable {
     }
     ChildProcess building =
         ChildProcess.start(
-            new RunAs.Myself(),
+            new ProcessUser.CurrentOsUser(),
             List.of(
                 "bash",
                 HOME.resolve("bin/kc.sh").toString(),

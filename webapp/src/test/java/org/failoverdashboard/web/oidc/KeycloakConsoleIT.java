@@ -13,10 +13,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.page.Chromium;
-import org.failoverdashboard.web.page.Look;
+import org.failoverdashboard.web.page.BrowserProfile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +44,7 @@ final class KeycloakConsoleIT {
   @BeforeEach
   void open() {
     chromium = new Chromium();
-    page = chromium.page(program.toString(), Look.LIGHT);
+    page = chromium.page(program.toString(), BrowserProfile.LIGHT);
   }
 
   @AfterEach
@@ -59,7 +59,7 @@ final class KeycloakConsoleIT {
       keycloak.awaitReady();
       keycloak.forgetClient(CLIENT);
       String secret = register(keycloak.console());
-      Program started =
+      DashboardServer started =
           Company.program(directory, port, environment(keycloak, secret), new SystemTime());
       try {
         started.awaitReady();

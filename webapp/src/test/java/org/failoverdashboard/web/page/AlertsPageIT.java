@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.failoverdashboard.web.fleet.Await;
-import org.failoverdashboard.web.system.Inbox;
-import org.failoverdashboard.web.system.Rest;
+import org.failoverdashboard.web.system.WebhookInbox;
+import org.failoverdashboard.web.system.AdminRestClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,134 +54,134 @@ final class AlertsPageIT {
   /** What a failed test leaves would fail the next one. */
   @AfterEach
   void forget() throws IOException, InterruptedException {
-    Rest rest = new Rest(system.program().program());
-    rest.put("/alerting/routes", "0", "[]");
-    rest.delete("/alerting/channels/alerts", "0");
-    rest.delete("/alerting/channels/lead", "0");
+    AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+    adminRestClient.put("/alerting/routes", "0", "[]");
+    adminRestClient.delete("/alerting/channels/alerts", "0");
+    adminRestClient.delete("/alerting/channels/lead", "0");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "PHONE"})
-  void managesChannelsRoutesAndAlertsByKeyboard(Look look) {
-    try (Inbox inbox = Inbox.open();
-        Reader reader = new Reader(system, look)) {
-      Page page = reader.page();
+  void managesChannelsRoutesAndAlertsByKeyboard(BrowserProfile browserProfile) {
+    try (WebhookInbox inbox = WebhookInbox.open();
+        DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
+      Page page = dashboardBrowser.page();
       page.route("**/api/v1/alerts", route -> answer(route, ALERTS));
       page.route("**/api/v1/alerts/*/acknowledge", this::take);
       page.route("**/api/v1/alerting/silences", this::take);
-      reader.signIn("/alerts").awaitLive();
+      dashboardBrowser.signIn("/alerts").awaitLive();
 
-      reader.fill("address", inbox.address().toString());
-      reader.field("save").press("Enter");
-      assertThat(reader.find("table")).containsText(inbox.address().getAuthority());
-      reader.fill("address", inbox.address() + "/another");
-      reader.field("save").press("Enter");
-      assertThat(reader.find("main")).containsText("enter alerts to update the existing channel");
-      assertThat(reader.find("table")).containsText(inbox.address().getAuthority());
-      reader.field("channel").selectOption("alerts");
-      reader.field("test").press("Enter");
-      assertThat(reader.find("#tried")).containsText("Test notification delivered");
+      dashboardBrowser.fill("address", inbox.address().toString());
+      dashboardBrowser.field("save").press("Enter");
+      assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
+      dashboardBrowser.fill("address", inbox.address() + "/another");
+      dashboardBrowser.field("save").press("Enter");
+      assertThat(dashboardBrowser.find("main")).containsText("enter alerts to update the existing channel");
+      assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
+      dashboardBrowser.field("channel").selectOption("alerts");
+      dashboardBrowser.field("test").press("Enter");
+      assertThat(dashboardBrowser.find("#tried")).containsText("Test notification delivered");
       assertThat(inbox.letters().getFirst().event().path("version").asText()).isEqualTo("4");
 
-      assertThat(reader.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
-      assertThat(reader.find("#alerts")).containsText("ann acknowledged this alert at");
-      assertThat(reader.find("#alerts")).containsText(": the disk is slow");
-      assertThat(reader.find("#alerts")).containsText("<i>failover-refused</i> says why");
-      assertThat(reader.find("#alerts [data-alert='orders/primary-lost'] time[datetime*=':05Z']"))
+      assertThat(dashboardBrowser.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
+      assertThat(dashboardBrowser.find("#alerts")).containsText("ann acknowledged this alert at");
+      assertThat(dashboardBrowser.find("#alerts")).containsText(": the disk is slow");
+      assertThat(dashboardBrowser.find("#alerts")).containsText("<i>failover-refused</i> says why");
+      assertThat(dashboardBrowser.find("#alerts [data-alert='orders/primary-lost'] time[datetime*=':05Z']"))
           .hasCount(2);
-      assertThat(reader.find("#open-alerts")).hasText("3 open");
-      reader.screenshot("alerts-open");
-      assertThat(reader.violations()).isEmpty();
-      assertThat(reader.scrollsSideways()).isFalse();
-      assertThat(reader.find("[data-do=acknowledge]").first()).hasText("Acknowledge");
+      assertThat(dashboardBrowser.find("#open-alerts")).hasText("3 open");
+      dashboardBrowser.screenshot("alerts-open");
+      assertThat(dashboardBrowser.violations()).isEmpty();
+      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.find("[data-do=acknowledge]").first()).hasText("Acknowledge");
       page.waitForResponse(
-          "**/acknowledge", () -> reader.find("[data-do=acknowledge]").first().press("Enter"));
+          "**/acknowledge", () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
       assertThat(sent).containsExactly("{}");
 
-      reader.find("[data-alert^='observer two'] [data-do=silence]").press("Enter");
+      dashboardBrowser.find("[data-alert^='observer two'] [data-do=silence]").press("Enter");
       page.keyboard().press("Tab");
       page.keyboard().type("it moves");
       page.keyboard().press("Tab");
       page.keyboard().press("Enter");
-      assertThat(reader.find("dialog[open]")).hasCount(0);
+      assertThat(dashboardBrowser.find("dialog[open]")).hasCount(0);
       assertThat(sent.getLast())
           .contains("\"kinds\":[\"observer-lost\"],\"subjects\":[\"observer two\"]");
 
-      reader.fill("address", inbox.address() + "/lead");
-      reader.fill("name", "lead");
-      reader.field("save").press("Enter");
-      assertThat(reader.find("table")).containsText("lead");
-      reader.fill("channels", "alerts");
-      reader.fill("kinds", "lagg");
-      reader.field("add-route").press("Enter");
-      assertThat(reader.find("main")).containsText("lagg is not an alert kind");
-      reader.fill("kinds", "lag, slow");
-      reader.fill("escalate_minutes", "15");
-      reader.fill("escalate_to", "lead");
-      reader.field("add-route").press("Enter");
-      assertThat(reader.find("#routes"))
+      dashboardBrowser.fill("address", inbox.address() + "/lead");
+      dashboardBrowser.fill("name", "lead");
+      dashboardBrowser.field("save").press("Enter");
+      assertThat(dashboardBrowser.find("table")).containsText("lead");
+      dashboardBrowser.fill("channels", "alerts");
+      dashboardBrowser.fill("kinds", "lagg");
+      dashboardBrowser.field("add-route").press("Enter");
+      assertThat(dashboardBrowser.find("main")).containsText("lagg is not an alert kind");
+      dashboardBrowser.fill("kinds", "lag, slow");
+      dashboardBrowser.fill("escalate_minutes", "15");
+      dashboardBrowser.fill("escalate_to", "lead");
+      dashboardBrowser.field("add-route").press("Enter");
+      assertThat(dashboardBrowser.find("#routes"))
           .hasText(
               "Alerts of kind lag or slow: alerts; if unacknowledged for 15 min, escalate"
                   + " to lead");
-      reader.screenshot("alerts-routes");
-      assertThat(reader.violations()).isEmpty();
-      assertThat(reader.scrollsSideways()).isFalse();
+      dashboardBrowser.screenshot("alerts-routes");
+      assertThat(dashboardBrowser.violations()).isEmpty();
+      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
 
-      reader.fill("kind", "lag");
-      reader.fill("cluster", "orders");
-      reader.field("preview").press("Enter");
-      assertThat(reader.find("#hearers"))
+      dashboardBrowser.fill("kind", "lag");
+      dashboardBrowser.fill("cluster", "orders");
+      dashboardBrowser.field("preview").press("Enter");
+      assertThat(dashboardBrowser.find("#hearers"))
           .containsText("Channels notified of lag: alerts, lead (if unacknowledged for 15 min).");
-      reader.field("route").selectOption("1");
-      reader.field("delete-route").press("Enter");
-      assertThat(reader.find("#routes")).hasCount(0);
-      reader.field("channel").selectOption("lead");
-      reader.press("delete");
-      reader.fill("kind", "no-such-kind");
-      reader.field("preview").press("Enter");
-      assertThat(reader.find("main")).containsText("must be an alert kind from docs/alerts.md");
+      dashboardBrowser.field("route").selectOption("1");
+      dashboardBrowser.field("delete-route").press("Enter");
+      assertThat(dashboardBrowser.find("#routes")).hasCount(0);
+      dashboardBrowser.field("channel").selectOption("lead");
+      dashboardBrowser.press("delete");
+      dashboardBrowser.fill("kind", "no-such-kind");
+      dashboardBrowser.field("preview").press("Enter");
+      assertThat(dashboardBrowser.find("main")).containsText("must be an alert kind from docs/alerts.md");
 
-      reader.field("channel").selectOption("alerts");
-      reader.press("delete");
-      assertThat(reader.find("main")).containsText("No channels are configured");
-      assertThat(reader.errors()).isEmpty();
+      dashboardBrowser.field("channel").selectOption("alerts");
+      dashboardBrowser.press("delete");
+      assertThat(dashboardBrowser.find("main")).containsText("No channels are configured");
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
   /** Uses a real alert, which is then acknowledged and silenced. */
   @Test
   void failingChannelShowsDeliveryError() {
-    try (Inbox inbox = Inbox.open();
-        Reader reader = new Reader(system, Look.PHONE)) {
+    try (WebhookInbox inbox = WebhookInbox.open();
+        DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.PHONE)) {
       inbox.answerNext(500);
       inbox.answerNext(500);
-      reader.signIn("/alerts").awaitLive();
-      reader.fill("address", inbox.address().toString());
-      reader.field("save").press("Enter");
+      dashboardBrowser.signIn("/alerts").awaitLive();
+      dashboardBrowser.fill("address", inbox.address().toString());
+      dashboardBrowser.field("save").press("Enter");
       system.orders().primary().orElseThrow().server().killHost();
 
-      awaitThatItGoes(reader, "The receiver returned HTTP 500");
-      awaitThatItGoes(reader, "No delivery errors");
+      awaitThatItGoes(dashboardBrowser, "The receiver returned HTTP 500");
+      awaitThatItGoes(dashboardBrowser, "No delivery errors");
       assertThat(inbox.letters()).hasSizeGreaterThan(2);
-      lookAfter(reader, "orders/failover");
-      reader.field("channel").selectOption("alerts");
-      reader.press("delete");
+      lookAfter(dashboardBrowser, "orders/failover");
+      dashboardBrowser.field("channel").selectOption("alerts");
+      dashboardBrowser.press("delete");
       system.program().awaitHealthy();
     }
   }
 
   /** By the keyboard alone, and as REST has it afterwards. */
-  private void lookAfter(Reader reader, String key) {
+  private void lookAfter(DashboardBrowser dashboardBrowser, String key) {
     String alert = "[data-alert='" + key + "']";
-    reader.find(alert + " [data-do=acknowledge]").press("Enter");
-    assertThat(reader.find(alert)).containsText("You acknowledged this alert at");
-    reader.find(alert + " [data-do=silence]").press("Enter");
-    reader.page().keyboard().press("Tab");
-    reader.page().keyboard().type("a new host");
-    reader.page().keyboard().press("Tab");
-    reader.page().keyboard().press("Enter");
-    assertThat(reader.find("[data-silence]")).containsText("by admin: a new host");
-    assertThat(reader.scrollsSideways()).isFalse();
+    dashboardBrowser.find(alert + " [data-do=acknowledge]").press("Enter");
+    assertThat(dashboardBrowser.find(alert)).containsText("You acknowledged this alert at");
+    dashboardBrowser.find(alert + " [data-do=silence]").press("Enter");
+    dashboardBrowser.page().keyboard().press("Tab");
+    dashboardBrowser.page().keyboard().type("a new host");
+    dashboardBrowser.page().keyboard().press("Tab");
+    dashboardBrowser.page().keyboard().press("Enter");
+    assertThat(dashboardBrowser.find("[data-silence]")).containsText("by admin: a new host");
+    assertThat(dashboardBrowser.scrollsSideways()).isFalse();
 
     JsonNode known = system.program().client().get("/api/v1/alerts");
     // It is over by itself once the old primary is back.
@@ -191,38 +191,38 @@ final class AlertsPageIT {
         .containsOnlyOnce("admin");
     assertThat(known.at("/silences/0/matching/clusters/0").asText()).isEqualTo("orders");
     assertThat(known.at("/silences/0/matching/kinds/0").asText()).isEqualTo("failover");
-    reader.find("[data-do=end-silence]").press("Enter");
-    assertThat(reader.find("[data-silence]")).hasCount(0);
+    dashboardBrowser.find("[data-do=end-silence]").press("Enter");
+    assertThat(dashboardBrowser.find("[data-silence]")).hasCount(0);
   }
 
-  private void awaitThatItGoes(Reader reader, String how) {
+  private void awaitThatItGoes(DashboardBrowser dashboardBrowser, String how) {
     new Await(system.time())
         .until(
             how,
             () -> {
-              reader.page().reload();
-              return reader.find("td[data-label='Status']").textContent().equals(how);
+              dashboardBrowser.page().reload();
+              return dashboardBrowser.find("td[data-label='Status']").textContent().equals(how);
             });
   }
 
   @ParameterizedTest
   @EnumSource(names = {"DARK", "PHONE"})
-  void clusterPageShowsOnlyItsOwnAlerts(Look look) {
-    try (Reader reader = new Reader(system, look)) {
-      Page page = reader.page();
+  void clusterPageShowsOnlyItsOwnAlerts(BrowserProfile browserProfile) {
+    try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
+      Page page = dashboardBrowser.page();
       page.route("**/api/v1/alerts", route -> answer(route, ALERTS));
       page.route("**/api/v1/alerts/*/acknowledge", this::take);
-      reader.signIn("/clusters/orders").awaitLive();
+      dashboardBrowser.signIn("/clusters/orders").awaitLive();
 
-      assertThat(reader.find("#alerts h2")).hasText("1 open alert");
-      assertThat(reader.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
-      reader.screenshot("alerts-cluster");
-      assertThat(reader.violations()).isEmpty();
-      assertThat(reader.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.find("#alerts h2")).hasText("1 open alert");
+      assertThat(dashboardBrowser.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
+      dashboardBrowser.screenshot("alerts-cluster");
+      assertThat(dashboardBrowser.violations()).isEmpty();
+      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
       page.waitForResponse(
-          "**/acknowledge", () -> reader.find("[data-do=acknowledge]").first().press("Enter"));
+          "**/acknowledge", () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
       assertThat(sent).containsExactly("{}");
-      assertThat(reader.errors()).isEmpty();
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests two-person approval of a forced failover in the browser. */
 @Tag("slow")
-final class ApprovalDialogIT extends OneReader {
+final class ApprovalDialogIT extends BrowserTestBase {
   private static final String NAME = "dialog.ann";
   private static final String GIVEN = "a given password of ann";
   private static final String OWN = "the own password of ann";
@@ -33,7 +33,7 @@ final class ApprovalDialogIT extends OneReader {
 
   @Override
   void tidyUp() {
-    system.program().importInventory(it -> with(it, PolicyForm.losing(16L << 20, 0L, 0L)));
+    system.program().importInventory(it -> with(it, PolicyForm.fastest(16L << 20, 0L, 0L)));
     system.program().awaitHealthy();
   }
 
@@ -45,24 +45,24 @@ final class ApprovalDialogIT extends OneReader {
     dead.server().killHost();
     JsonNode ordered = system.await("an order that waits", this::ordered);
 
-    reader.signIn("/clusters/catalog?do=failover").awaitLive();
-    assertThat(reader.find("dialog[data-order=failover] .progress"))
+    dashboardBrowser.signIn("/clusters/catalog?do=failover").awaitLive();
+    assertThat(dashboardBrowser.find("dialog[data-order=failover] .progress"))
         .containsText("Awaiting approval");
-    reader.open("/incidents").awaitLive();
-    Locator waiting = reader.find("#approvals [data-approval]");
+    dashboardBrowser.open("/incidents").awaitLive();
+    Locator waiting = dashboardBrowser.find("#approvals [data-approval]");
     assertThat(waiting).containsText("Awaiting approval");
     assertThat(waiting).containsText("requested by " + NAME);
-    reader.open("/inventory").awaitLive();
+    dashboardBrowser.open("/inventory").awaitLive();
     waiting.locator("[data-do=approval]").click();
-    Locator dialog = reader.page().locator("dialog[data-order=approval]");
+    Locator dialog = dashboardBrowser.page().locator("dialog[data-order=approval]");
     assertThat(dialog).containsText("the host burns");
     assertThat(dialog).containsText("Data at risk now");
     Locator approve = dialog.locator("[data-do=approve]");
     assertThat(approve).isDisabled();
     dialog.locator("[name=reason]").fill("I looked at the host");
     assertThat(approve).isEnabled();
-    assertThat(reader.violations()).isEmpty();
-    reader.screenshot("dialog-approval");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.screenshot("dialog-approval");
     approve.click();
 
     assertThat(dialog.locator(".answered")).containsText("Approved");
@@ -73,7 +73,7 @@ final class ApprovalDialogIT extends OneReader {
         () ->
             Optional.of(system.program().client().get(operation).get("state").asText())
                 .filter("COMPLETED"::equals));
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private void ann() throws Exception {
@@ -110,7 +110,7 @@ final class ApprovalDialogIT extends OneReader {
   }
 
   private static PolicyForm fourEyes() {
-    return PolicyForm.losing(16L << 20, 0L, 0L)
+    return PolicyForm.fastest(16L << 20, 0L, 0L)
         .with(PolicyField.AUTOMATIC_FAILOVER, false)
         .with(PolicyField.APPROVAL_REQUIRED, true)
         .with(PolicyField.APPROVAL_MINUTES, 5);

@@ -11,7 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests audit log search and export in the browser and over REST. */
 @Tag("slow")
-final class AuditIT extends OneReader {
+final class AuditIT extends BrowserTestBase {
   private static final DateTimeFormatter AT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
@@ -27,27 +27,27 @@ final class AuditIT extends OneReader {
   void filtersFindUserActions() {
     pauseAndResume("before the zebrafish arrives", "the zebrafish swims");
 
-    reader.signIn("/audit");
-    reader.find("#text").fill("zebra");
-    reader.find("#object").fill("catalog");
-    reader.find("#filters button").click();
-    assertThat(reader.find("#audit tbody tr")).hasCount(2);
-    assertThat(reader.find("#audit tbody tr").first()).containsText("the zebrafish swims");
-    assertThat(reader.page()).hasURL(Pattern.compile(".*text=zebra.*"));
-    Locator at = reader.find("#audit time").first();
+    dashboardBrowser.signIn("/audit");
+    dashboardBrowser.find("#text").fill("zebra");
+    dashboardBrowser.find("#object").fill("catalog");
+    dashboardBrowser.find("#filters button").click();
+    assertThat(dashboardBrowser.find("#audit tbody tr")).hasCount(2);
+    assertThat(dashboardBrowser.find("#audit tbody tr").first()).containsText("the zebrafish swims");
+    assertThat(dashboardBrowser.page()).hasURL(Pattern.compile(".*text=zebra.*"));
+    Locator at = dashboardBrowser.find("#audit time").first();
     Instant when = Instant.parse(at.getAttribute("datetime"));
     assertThat(at.locator(".on-screen"))
         .hasText(AT.format(when.atZone(ZoneId.of("Europe/Berlin"))));
-    assertThat(at).hasAttribute("title", new Words().utc(when));
-    reader.screenshot("audit");
-    assertThat(reader.violations()).isEmpty();
+    assertThat(at).hasAttribute("title", new DisplayFormat().utc(when));
+    dashboardBrowser.screenshot("audit");
+    assertThat(dashboardBrowser.violations()).isEmpty();
 
-    reader.find("#from").fill("yesterday");
-    reader.find("#filters button").click();
-    Locator wrong = reader.find(".field:has(#from) .ui-message-error");
+    dashboardBrowser.find("#from").fill("yesterday");
+    dashboardBrowser.find("#filters button").click();
+    Locator wrong = dashboardBrowser.find(".field:has(#from) .ui-message-error");
     assertThat(wrong).containsText("must be a time");
-    assertThat(reader.find("#text")).hasValue("zebra");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.find("#text")).hasValue("zebra");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
@@ -95,7 +95,7 @@ final class AuditIT extends OneReader {
     }
   }
 
-  private ProgramClient client() {
+  private DashboardClient client() {
     return system.program().client();
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the error pages for unknown or invalid URLs. */
 @Tag("long")
-final class BadAddressesIT extends OneReader {
+final class BadAddressesIT extends BrowserTestBase {
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -33,35 +33,35 @@ final class BadAddressesIT extends OneReader {
         "/no-such-page.xhtml"
       })
   void unknownUrlShowsNotFoundWithOverviewLink(String path) {
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
 
-    assertThat(reader.page().navigate(path).status()).isEqualTo(404);
-    assertThat(reader.find("h1")).containsText("There is no");
-    reader.find(".missing a").click();
-    assertThat(reader.find("#clusters tr[data-cluster='orders']")).isVisible();
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.page().navigate(path).status()).isEqualTo(404);
+    assertThat(dashboardBrowser.find("h1")).containsText("There is no");
+    dashboardBrowser.find(".missing a").click();
+    assertThat(dashboardBrowser.find("#clusters tr[data-cluster='orders']")).isVisible();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void invalidTimeShowsErrorWithLiveViewLink() {
-    reader.signIn("/clusters/orders?at=rubbish");
+    dashboardBrowser.signIn("/clusters/orders?at=rubbish");
 
-    assertThat(reader.find("#past-notice")).containsText("must be a time");
-    reader.find("[data-do=now]").click();
-    assertThat(reader.find("#past-notice")).hasCount(0);
-    assertThat(reader.find("#nodes-table tbody tr")).hasCount(3);
+    assertThat(dashboardBrowser.find("#past-notice")).containsText("must be a time");
+    dashboardBrowser.find("[data-do=now]").click();
+    assertThat(dashboardBrowser.find("#past-notice")).hasCount(0);
+    assertThat(dashboardBrowser.find("#nodes-table tbody tr")).hasCount(3);
   }
 
   @Test
   void unknownFilterValueShowsError() {
-    reader.signIn("/?cluster=nobody&state=broken&tag=none").awaitLive();
+    dashboardBrowser.signIn("/?cluster=nobody&state=broken&tag=none").awaitLive();
 
-    assertThat(reader.find("#filter-wrong"))
+    assertThat(dashboardBrowser.find("#filter-wrong"))
         .containsText(
             "There is no state called broken. There is no cluster called nobody. There is no tag"
                 + " called none.");
-    reader.find("#filter button").click();
-    assertThat(reader.find("#filter-wrong")).isHidden();
-    assertThat(reader.find("#clusters tr")).hasCount(2);
+    dashboardBrowser.find("#filter button").click();
+    assertThat(dashboardBrowser.find("#filter-wrong")).isHidden();
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);
   }
 }

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that forms show errors next to their fields and keep the input. */
 @Tag("long")
-final class BadInputIT extends OneReader {
+final class BadInputIT extends BrowserTestBase {
   BadInputIT() {
-    super(Look.PHONE);
+    super(BrowserProfile.PHONE);
   }
 
   @ParameterizedTest(name = "{0}: {1} = {2}")
@@ -54,7 +54,7 @@ final class BadInputIT extends OneReader {
           """)
   void invalidFieldShowsErrorAndKeepsInput(
       String path, String name, String value, String button, String said) {
-    reader.signIn(path).awaitLive();
+    dashboardBrowser.signIn(path).awaitLive();
     enter(name, value);
     page.locator("[id='form:" + button + "']").click();
 
@@ -62,29 +62,29 @@ final class BadInputIT extends OneReader {
     assertThat(message).containsText(said);
     assertThat(page).hasURL(system.program().program().uri() + path);
     if (!name.equals("password")) {
-      assertThat(reader.field(name)).hasValue(value);
+      assertThat(dashboardBrowser.field(name)).hasValue(value);
     }
-    assertThat(reader.violations()).isEmpty();
-    assertThat(reader.scrollsSideways()).isFalse();
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private void enter(String name, String value) {
-    if ((Boolean) reader.field(name).evaluate("field => field.matches('select')")) {
-      reader.field(name).selectOption(value);
-    } else if (reader.field(name).isHidden()) {
+    if ((Boolean) dashboardBrowser.field(name).evaluate("field => field.matches('select')")) {
+      dashboardBrowser.field(name).selectOption(value);
+    } else if (dashboardBrowser.field(name).isHidden()) {
       // Behind a chooser; without scripts it is typed.
-      reader.field(name).evaluate("(field, text) => { field.value = text; }", value);
+      dashboardBrowser.field(name).evaluate("(field, text) => { field.value = text; }", value);
     } else {
-      reader.field(name).fill(value);
+      dashboardBrowser.field(name).fill(value);
     }
   }
 
   @Test
   void clusterDialogsRejectInvalidReason() {
-    reader.signIn("/clusters/orders").awaitLive();
+    dashboardBrowser.signIn("/clusters/orders").awaitLive();
     for (String kind : new String[] {"pause", "maintenance"}) {
-      reader.find("#actions [data-do=" + kind + "]").click();
+      dashboardBrowser.find("#actions [data-do=" + kind + "]").click();
       Locator dialog = page.locator("dialog[data-order=" + kind + "]");
       dialog.locator("[name=reason]").fill("  ");
       dialog.locator("[type=submit]").click();
@@ -92,12 +92,12 @@ final class BadInputIT extends OneReader {
       dialog.locator("[name=reason]").fill("x".repeat(2_001));
       dialog.locator("[type=submit]").click();
       assertThat(dialog.locator(".field .ui-message-error")).containsText("characters");
-      assertThat(reader.violations()).isEmpty();
-      assertThat(reader.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.violations()).isEmpty();
+      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
       page.keyboard().press("Escape");
       assertThat(dialog).isHidden();
     }
-    assertThat(reader.find("#badges")).not().containsText("Paused");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 }

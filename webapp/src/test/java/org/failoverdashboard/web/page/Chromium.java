@@ -33,15 +33,15 @@ public final class Chromium implements AutoCloseable {
                           "--disable-sync")));
 
   /** Opens a page in a new browser context without cookies. */
-  public Page page(String baseUrl, Look look) {
+  public Page page(String baseUrl, BrowserProfile browserProfile) {
     BrowserContext visitor =
         browser.newContext(
             new Browser.NewContextOptions()
                 .setBaseURL(baseUrl)
                 // The server's certificate is self-signed.
                 .setIgnoreHTTPSErrors(true)
-                .setViewportSize(look.width, look.height)
-                .setColorScheme(look.scheme)
+                .setViewportSize(browserProfile.width, browserProfile.height)
+                .setColorScheme(browserProfile.scheme)
                 .setTimezoneId("Europe/Berlin"));
     visitor.setDefaultTimeout(60_000);
     return visitor.newPage();

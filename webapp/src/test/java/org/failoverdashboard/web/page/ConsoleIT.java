@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -50,10 +50,10 @@ final class ConsoleIT {
         </server>
         """
             .formatted(REQUESTS, port));
-    try (Program program = start(port);
+    try (DashboardServer dashboardServer = start(port);
         Chromium chromium = new Chromium()) {
-      program.awaitReady();
-      Page page = chromium.page("https://127.0.0.1:" + port, Look.LIGHT);
+      dashboardServer.awaitReady();
+      Page page = chromium.page("https://127.0.0.1:" + port, BrowserProfile.LIGHT);
       page.setDefaultTimeout(PATIENCE_MS);
       Frame editor = editor(page);
 
@@ -65,14 +65,14 @@ final class ConsoleIT {
       system.await(
           "the other port",
           () -> PortAllocator.isFree(otherPort) ? Optional.empty() : Optional.of(""));
-      assertThat(program.liberty().log()).content().contains(" I CWWKO0219I");
-      system.await("the limit", () -> isTooMuch(program) ? Optional.of("") : Optional.empty());
+      assertThat(dashboardServer.liberty().log()).content().contains(" I CWWKO0219I");
+      system.await("the limit", () -> isTooMuch(dashboardServer) ? Optional.of("") : Optional.empty());
     }
   }
 
   /** Whether some requests at once are: strangers are counted by their address. */
-  private static boolean isTooMuch(Program program) throws Exception {
-    HttpRequest asked = HttpRequest.newBuilder(program.uri().resolve("/api/v1/me")).build();
+  private static boolean isTooMuch(DashboardServer dashboardServer) throws Exception {
+    HttpRequest asked = HttpRequest.newBuilder(dashboardServer.uri().resolve("/api/v1/me")).build();
     boolean refused = false;
     for (int i = 0; i < 10; i++) {
       refused |= HTTP.send(asked, HttpResponse.BodyHandlers.discarding()).statusCode() == TOO_MANY;
@@ -80,9 +80,9 @@ final class ConsoleIT {
     return refused;
   }
 
-  private Program start(int port) {
-    return Program.start(
-        new ProgramSettings(
+  private DashboardServer start(int port) {
+    return DashboardServer.start(
+        new DashboardServerSettings(
             Programs.REPOSITORY,
             system.directory("console"),
             PortAllocator.shared().next(),

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dashboard in a browser against a real installation. */
-final class DashboardIT extends OneReaderOfFaults {
+final class DashboardIT extends BrowserFaultTestBase {
   @Test
   void primaryFailureShowsIncidentWithoutReload() {
-    reader.signIn("/");
+    dashboardBrowser.signIn("/");
     assertThat(cluster("orders")).hasAttribute("data-diagnosis", "HEALTHY");
     page.evaluate("window.sameDocument = true");
     Page behind = behind();
@@ -33,25 +33,25 @@ final class DashboardIT extends OneReaderOfFaults {
     assertThat(cluster("catalog").locator("th a")).isFocused();
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     cluster("catalog").locator("th a").blur();
-    reader.screenshot("overview-incident");
+    dashboardBrowser.screenshot("overview-incident");
 
     banner(killed).locator("h2 a").click();
-    assertThat(reader.find("#headline")).containsText(killed.name() + " →");
-    Locator promoted = reader.find("#phases [data-phase='PROMOTED']");
+    assertThat(dashboardBrowser.find("#headline")).containsText(killed.name() + " →");
+    Locator promoted = dashboardBrowser.find("#phases [data-phase='PROMOTED']");
     assertThat(promoted.locator(".elapsed")).hasText(Pattern.compile("[\\d.\u202f]+ m?s"));
     assertThat(promoted.locator(".took")).hasText(Pattern.compile("\\+[\\d.\u202f]+ m?s"));
-    assertThat(reader.find("#figures [data-key='RTO']")).containsText("s");
-    assertThat(reader.find("#figures [data-key='RPO']")).containsText("0 B");
-    Locator decision = reader.find("#decisions [data-rule='primary-dead']").first();
+    assertThat(dashboardBrowser.find("#figures [data-key='RTO']")).containsText("s");
+    assertThat(dashboardBrowser.find("#figures [data-key='RPO']")).containsText("0 B");
+    Locator decision = dashboardBrowser.find("#decisions [data-rule='primary-dead']").first();
     assertThat(decision).containsText("reports primary down");
     assertThat(decision).containsText("Candidates");
-    assertThat(reader.find("#events [data-type='failover.step_intended']").first()).isVisible();
+    assertThat(dashboardBrowser.find("#events [data-type='failover.step_intended']").first()).isVisible();
     page.waitForLoadState(LoadState.NETWORKIDLE);
-    reader.screenshot("incident");
+    dashboardBrowser.screenshot("incident");
     page.keyboard().press("/");
     page.keyboard().type("incident orders");
-    assertThat(reader.find("#found [role=option]:has-text('orders 20')").first()).isVisible();
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.find("#found [role=option]:has-text('orders 20')").first()).isVisible();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** Opens the overview as a background tab, where browsers do not render. */
@@ -65,7 +65,7 @@ final class DashboardIT extends OneReaderOfFaults {
   @Test
   @Tag("slow")
   void clusterPageShowsNewPrimaryAndRejoinedStandby() {
-    reader.signIn("/clusters/catalog");
+    dashboardBrowser.signIn("/clusters/catalog");
     assertThat(nodes("STREAMING")).hasCount(1);
     page.evaluate("window.sameDocument = true");
 
@@ -76,65 +76,65 @@ final class DashboardIT extends OneReaderOfFaults {
     assertThat(nodes("PRIMARY")).hasCount(1);
     assertThat(node(killed)).hasAttribute("data-state", "STREAMING");
     assertThat(node(killed).locator("[data-label='Flushed']")).containsText("0/");
-    assertThat(reader.find("[data-box='" + killed.name() + "']")).containsText("Streaming");
-    assertThat(reader.find("#charts canvas")).hasCount(4);
+    assertThat(dashboardBrowser.find("[data-box='" + killed.name() + "']")).containsText("Streaming");
+    assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void showsEveryRegionWithItsState() {
-    reader.signIn("/");
+    dashboardBrowser.signIn("/");
 
     for (String region :
         List.of("eu-central-1", "us-east-1", "ap-southeast-2", "eu-west-1", "us-west-2")) {
-      assertThat(reader.find(".cell[data-region='" + region + "']"))
+      assertThat(dashboardBrowser.find(".cell[data-region='" + region + "']"))
           .hasAttribute("data-look", "Healthy");
     }
-    assertThat(reader.find("#map canvas").first()).isVisible();
+    assertThat(dashboardBrowser.find("#map canvas").first()).isVisible();
   }
 
   @Test
   void regionPageListsNodesOfAllClusters() {
-    reader.signIn("/regions/us-west-2");
+    dashboardBrowser.signIn("/regions/us-west-2");
 
-    assertThat(reader.find("#nodes-table tbody tr")).hasCount(1);
-    assertThat(reader.find("#nodes-table [data-label='Cluster'] a")).hasText("catalog");
+    assertThat(dashboardBrowser.find("#nodes-table tbody tr")).hasCount(1);
+    assertThat(dashboardBrowser.find("#nodes-table [data-label='Cluster'] a")).hasText("catalog");
   }
 
   @Test
   void filterIsKeptInUrl() {
-    reader.signIn("/?cluster=catalog");
+    dashboardBrowser.signIn("/?cluster=catalog");
 
-    assertThat(reader.find("#clusters tr")).hasCount(1);
-    assertThat(reader.find("#counters [data-key='Clusters healthy']")).containsText("1 of 1");
-    assertThat(reader.find(".filtered")).isVisible();
-    reader.find("#filter [name=text]").fill("us-west");
-    assertThat(reader.find(".cell")).hasCount(1);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
+    assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']")).containsText("1 of 1");
+    assertThat(dashboardBrowser.find(".filtered")).isVisible();
+    dashboardBrowser.find("#filter [name=text]").fill("us-west");
+    assertThat(dashboardBrowser.find(".cell")).hasCount(1);
     assertThat(page.url()).contains("text=us-west").contains("cluster=catalog");
     page.reload();
-    assertThat(reader.find("#filter [name=text]")).hasValue("us-west");
-    assertThat(reader.find(".cell")).hasCount(1);
-    reader.find("#filter button").click();
-    assertThat(reader.find("#clusters tr")).hasCount(2);
-    assertThat(reader.find(".filtered")).isHidden();
+    assertThat(dashboardBrowser.find("#filter [name=text]")).hasValue("us-west");
+    assertThat(dashboardBrowser.find(".cell")).hasCount(1);
+    dashboardBrowser.find("#filter button").click();
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);
+    assertThat(dashboardBrowser.find(".filtered")).isHidden();
   }
 
   @Test
   void searchAndShortcutsWorkByKeyboard() {
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
 
     page.keyboard().press("/");
     page.keyboard().type("us-west");
-    assertThat(reader.find("#found [aria-selected=true]")).containsText("us-west-2");
+    assertThat(dashboardBrowser.find("#found [aria-selected=true]")).containsText("us-west-2");
     page.keyboard().press("Enter");
     page.waitForURL("**/regions/us-west-2");
 
-    reader.awaitLive();
+    dashboardBrowser.awaitLive();
     page.keyboard().press("?");
-    assertThat(reader.find("#keys")).isVisible();
+    assertThat(dashboardBrowser.find("#keys")).isVisible();
     page.keyboard().press("Escape");
-    assertThat(reader.find("#keys")).isHidden();
+    assertThat(dashboardBrowser.find("#keys")).isHidden();
     page.keyboard().press("g");
     page.keyboard().press("i");
     page.waitForURL("**/incidents");
@@ -142,84 +142,84 @@ final class DashboardIT extends OneReaderOfFaults {
 
   @Test
   void searchOpensClusterActionDialog() {
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
 
     page.keyboard().press("/");
     page.keyboard().type("maintenance catalog");
-    assertThat(reader.find("#found [aria-selected=true]")).containsText("Maintenance in catalog");
+    assertThat(dashboardBrowser.find("#found [aria-selected=true]")).containsText("Maintenance in catalog");
     page.keyboard().press("Enter");
 
-    assertThat(reader.find("dialog[data-order=maintenance]")).isVisible();
+    assertThat(dashboardBrowser.find("dialog[data-order=maintenance]")).isVisible();
     assertThat(page).hasURL(Pattern.compile(".*/clusters/catalog"));
   }
 
   @Test
   void arrowKeysMoveThroughRegionGrid() {
-    reader.signIn("/").awaitLive();
-    Locator first = reader.find(".cell a").first();
+    dashboardBrowser.signIn("/").awaitLive();
+    Locator first = dashboardBrowser.find(".cell a").first();
 
     first.focus();
     page.keyboard().press("ArrowRight");
 
-    assertThat(reader.find(".cell a").nth(1)).isFocused();
-    assertThat(reader.find(".cell a[tabindex='0']")).hasCount(1);
+    assertThat(dashboardBrowser.find(".cell a").nth(1)).isFocused();
+    assertThat(dashboardBrowser.find(".cell a[tabindex='0']")).hasCount(1);
   }
 
   @Test
   void shortcutFreezesAndResumesUpdates() {
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
 
     page.keyboard().press("f");
-    assertThat(reader.find("#link")).containsText("Frozen");
+    assertThat(dashboardBrowser.find("#link")).containsText("Frozen");
     page.keyboard().press("f");
-    assertThat(reader.find("#link")).containsText("Live");
+    assertThat(dashboardBrowser.find("#link")).containsText("Live");
   }
 
   @Test
   void themePersistsAcrossPages() {
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
 
-    reader.find("[data-do=display]").click();
+    dashboardBrowser.find("[data-do=display]").click();
     page.getByLabel("Dark").check();
-    reader.open("/incidents").awaitLive();
+    dashboardBrowser.open("/incidents").awaitLive();
 
-    assertThat(reader.find("html")).hasAttribute("data-theme", "dark");
+    assertThat(dashboardBrowser.find("html")).hasAttribute("data-theme", "dark");
   }
 
   @Test
   void unknownUrlShowsNotFoundWithOverviewLink() {
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
 
     for (String path :
         List.of("/clusters/nobody", "/regions/nowhere", "/incidents/1", "/no-such-page")) {
       assertThat(page.navigate(path).status()).as(path).isEqualTo(404);
-      assertThat(reader.find("h1")).containsText("There is no");
-      reader.find(".missing a").click();
+      assertThat(dashboardBrowser.find("h1")).containsText("There is no");
+      dashboardBrowser.find(".missing a").click();
       assertThat(cluster("orders")).isVisible();
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void signInRedirectsToRequestedUrl() {
-    reader.signIn("/clusters/orders?kiosk");
+    dashboardBrowser.signIn("/clusters/orders?kiosk");
 
     page.waitForURL("**/clusters/orders?kiosk");
-    assertThat(reader.find("html")).hasAttribute("data-kiosk", "");
+    assertThat(dashboardBrowser.find("html")).hasAttribute("data-kiosk", "");
   }
 
   @Test
   void signInNeverRedirectsToAnotherSite() {
-    reader.signIn("/login.xhtml?next=//elsewhere.example/").awaitLive();
+    dashboardBrowser.signIn("/login.xhtml?next=//elsewhere.example/").awaitLive();
 
     assertThat(page.url()).isEqualTo(system.program().program().uri() + "/");
   }
 
   @Test
   void failedSignInDoesNotRevealWhetherUserExists() {
-    reader.open("/").fillIn("admin", "wrong");
+    dashboardBrowser.open("/").fillIn("admin", "wrong");
     String known = page.locator(".wrong").innerText();
-    reader.open("/").fillIn("nobody", "wrong");
+    dashboardBrowser.open("/").fillIn("nobody", "wrong");
 
     assertThat(page.locator(".wrong")).hasText(known);
     assertThat(page.context().cookies()).noneMatch(cookie -> cookie.name.contains("token"));
@@ -227,10 +227,10 @@ final class DashboardIT extends OneReaderOfFaults {
 
   @Test
   void pagesRequireSignInAfterSignOut() {
-    reader.signIn("/");
+    dashboardBrowser.signIn("/");
     assertThat(cluster("orders")).isVisible();
 
-    reader.find("[data-do=leave]").click();
+    dashboardBrowser.find("[data-do=leave]").click();
     assertThat(page.locator("input[type=password]")).isVisible();
     page.navigate("/incidents");
 
@@ -240,7 +240,7 @@ final class DashboardIT extends OneReaderOfFaults {
   @Test
   @Tag("slow")
   void showsDataAgeWhileOfflineAndReconnects() {
-    reader.signIn("/");
+    dashboardBrowser.signIn("/");
     assertThat(page.locator("#link")).containsText("Live");
 
     page.context().setOffline(true);
@@ -256,8 +256,8 @@ final class DashboardIT extends OneReaderOfFaults {
   @Test
   @Tag("slow")
   void chartsBackfillAfterReconnect() {
-    reader.signIn("/clusters/orders").awaitLive();
-    assertThat(reader.find("#charts canvas")).hasCount(4);
+    dashboardBrowser.signIn("/clusters/orders").awaitLive();
+    assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
 
     page.context().setOffline(true);
     assertThat(page.locator("#stale")).containsText(Pattern.compile("([6-9]|\\d\\d) s old"));
@@ -265,7 +265,7 @@ final class DashboardIT extends OneReaderOfFaults {
     page.waitForResponse(
         answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
         () -> page.context().setOffline(false));
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
@@ -275,9 +275,9 @@ final class DashboardIT extends OneReaderOfFaults {
 
     page.waitForResponse(
         answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
-        () -> reader.signIn("/clusters/orders"));
+        () -> dashboardBrowser.signIn("/clusters/orders"));
 
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private Locator cluster(String name) {

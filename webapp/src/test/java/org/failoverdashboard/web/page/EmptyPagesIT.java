@@ -9,39 +9,39 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that empty states suggest a next step. */
-final class EmptyPagesIT extends OneReader {
+final class EmptyPagesIT extends BrowserTestBase {
   @Test
   void emptyOverviewLinksToInventoryForms() {
-    reader.signIn("/incidents").awaitLive();
+    dashboardBrowser.signIn("/incidents").awaitLive();
     String nothing = nothing();
-    reader.page().routeWebSocket("**/ws/v1/live**", route -> route.send(nothing));
-    reader.open("/").awaitLive();
+    dashboardBrowser.page().routeWebSocket("**/ws/v1/live**", route -> route.send(nothing));
+    dashboardBrowser.open("/").awaitLive();
 
-    assertThat(reader.find("#no-region")).containsText("No regions yet");
-    assertThat(reader.find("#clusters-rest")).containsText("No clusters yet");
-    assertThat(reader.find("#recent")).containsText("No incidents yet");
-    assertThat(reader.find("#events")).containsText("No events yet");
-    reader.screenshot("overview-empty");
-    assertThat(reader.violations()).isEmpty();
+    assertThat(dashboardBrowser.find("#no-region")).containsText("No regions yet");
+    assertThat(dashboardBrowser.find("#clusters-rest")).containsText("No clusters yet");
+    assertThat(dashboardBrowser.find("#recent")).containsText("No incidents yet");
+    assertThat(dashboardBrowser.find("#events")).containsText("No events yet");
+    dashboardBrowser.screenshot("overview-empty");
+    assertThat(dashboardBrowser.violations()).isEmpty();
     for (String next : List.of("Discover one", "import an inventory", "enter one manually")) {
-      reader.open("/").awaitLive();
-      reader.find("#clusters-rest a:text-is('" + next + "')").click();
-      assertThat(reader.find("[id='form']")).isVisible();
+      dashboardBrowser.open("/").awaitLive();
+      dashboardBrowser.find("#clusters-rest a:text-is('" + next + "')").click();
+      assertThat(dashboardBrowser.find("[id='form']")).isVisible();
     }
-    reader.open("/").awaitLive();
-    reader.find("#no-region a").first().click();
-    assertThat(reader.find("h1")).containsText("New region");
-    assertThat(reader.errors()).isEmpty();
+    dashboardBrowser.open("/").awaitLive();
+    dashboardBrowser.find("#no-region a").first().click();
+    assertThat(dashboardBrowser.find("h1")).containsText("New region");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void filterWithoutMatchesSuggestsReset() {
-    reader.signIn("/?text=nothing-like-it").awaitLive();
+    dashboardBrowser.signIn("/?text=nothing-like-it").awaitLive();
 
-    assertThat(reader.find("#no-region")).containsText("Reset the filter to see all");
-    assertThat(reader.find("#clusters-rest")).containsText("Reset the filter to see all");
-    reader.open("/audit?text=nothing-like-it");
-    assertThat(reader.find("main .nothing")).isVisible();
+    assertThat(dashboardBrowser.find("#no-region")).containsText("Reset the filter to see all");
+    assertThat(dashboardBrowser.find("#clusters-rest")).containsText("Reset the filter to see all");
+    dashboardBrowser.open("/audit?text=nothing-like-it");
+    assertThat(dashboardBrowser.find("main .nothing")).isVisible();
   }
 
   /** What the WebSocket says first where nothing is declared. */

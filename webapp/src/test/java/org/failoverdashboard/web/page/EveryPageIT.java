@@ -63,71 +63,71 @@ final class EveryPageIT {
 
   @ParameterizedTest
   @EnumSource
-  void isAccessibleFitsAndRunsWithoutErrors(Look look) {
+  void isAccessibleFitsAndRunsWithoutErrors(BrowserProfile browserProfile) {
     system.program().awaitHealthy();
-    try (Reader reader = new Reader(system, look)) {
-      reader.open("/login.xhtml");
+    try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
+      dashboardBrowser.open("/login.xhtml");
       SoftAssertions softly = new SoftAssertions();
-      check(softly, reader, "login");
-      reader.signIn("/");
+      check(softly, dashboardBrowser, "login");
+      dashboardBrowser.signIn("/");
       LIVE.forEach((name, path) -> {
-        reader.open(path).awaitLive();
+        dashboardBrowser.open(path).awaitLive();
         // Two seconds of what is live.
-        reader.page().waitForTimeout(2_000);
-        check(softly, reader, name);
+        dashboardBrowser.page().waitForTimeout(2_000);
+        check(softly, dashboardBrowser, name);
       });
       PAGES.forEach((name, path) -> {
-        reader.open(path).awaitLive();
-        check(softly, reader, name);
+        dashboardBrowser.open(path).awaitLive();
+        check(softly, dashboardBrowser, name);
       });
       String incident = system.anIncident();
       for (String page : new String[] {"", "/report"}) {
-        reader.open("/incidents/" + incident + page).awaitLive();
-        check(softly, reader, "incident" + page.replace('/', '-'));
+        dashboardBrowser.open("/incidents/" + incident + page).awaitLive();
+        check(softly, dashboardBrowser, "incident" + page.replace('/', '-'));
       }
-      reader.open("/moves/" + system.aMove()).awaitLive();
-      check(softly, reader, "move");
-      dialogs(softly, reader);
-      softly.assertThat(barHeight(reader)).as("height of the bar").isLessThan(BAR);
+      dashboardBrowser.open("/moves/" + system.aMove()).awaitLive();
+      check(softly, dashboardBrowser, "move");
+      dialogs(softly, dashboardBrowser);
+      softly.assertThat(barHeight(dashboardBrowser)).as("height of the bar").isLessThan(BAR);
       softly.assertAll();
-      assertThat(reader.errors()).isEmpty();
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1_366, 1_920})
   void fitsDesktopScreens(int width) {
-    for (Look look : new Look[] {Look.LIGHT, Look.DARK}) {
-      try (Reader reader = new Reader(system, look)) {
-        reader.page().setViewportSize(width, 900);
-        reader.signIn("/");
+    for (BrowserProfile browserProfile : new BrowserProfile[] {BrowserProfile.LIGHT, BrowserProfile.DARK}) {
+      try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
+        dashboardBrowser.page().setViewportSize(width, 900);
+        dashboardBrowser.signIn("/");
         LIVE.forEach((name, path) -> {
-          reader.open(path).awaitLive();
-          assertThat(barHeight(reader)).as(name).isLessThan(ROW);
-          assertThat(reader.scrollsSideways()).as(name).isFalse();
-          reader.screenshot(name + "-" + width);
+          dashboardBrowser.open(path).awaitLive();
+          assertThat(barHeight(dashboardBrowser)).as(name).isLessThan(ROW);
+          assertThat(dashboardBrowser.scrollsSideways()).as(name).isFalse();
+          dashboardBrowser.screenshot(name + "-" + width);
         });
       }
     }
   }
 
-  private static void dialogs(SoftAssertions softly, Reader reader) {
-    reader.open("/").awaitLive();
+  private static void dialogs(SoftAssertions softly, DashboardBrowser dashboardBrowser) {
+    dashboardBrowser.open("/").awaitLive();
     for (String dialog : new String[] {"search", "display", "keys", "past"}) {
-      reader.find("[data-do=" + dialog + "]").first().click();
-      check(softly, reader, "dialog-" + dialog);
-      reader.page().keyboard().press("Escape");
+      dashboardBrowser.find("[data-do=" + dialog + "]").first().click();
+      check(softly, dashboardBrowser, "dialog-" + dialog);
+      dashboardBrowser.page().keyboard().press("Escape");
     }
   }
 
-  private static double barHeight(Reader reader) {
-    return reader.find(".bar").boundingBox().height;
+  private static double barHeight(DashboardBrowser dashboardBrowser) {
+    return dashboardBrowser.find(".bar").boundingBox().height;
   }
 
-  private static void check(SoftAssertions softly, Reader reader, String name) {
-    reader.screenshot(name);
-    softly.assertThat(reader.violations()).as(name).isEmpty();
-    softly.assertThat((List<?>) reader.page().evaluate(BARE)).as(name).isEmpty();
-    softly.assertThat(reader.scrollsSideways()).as(name + " is too wide").isFalse();
+  private static void check(SoftAssertions softly, DashboardBrowser dashboardBrowser, String name) {
+    dashboardBrowser.screenshot(name);
+    softly.assertThat(dashboardBrowser.violations()).as(name).isEmpty();
+    softly.assertThat((List<?>) dashboardBrowser.page().evaluate(BARE)).as(name).isEmpty();
+    softly.assertThat(dashboardBrowser.scrollsSideways()).as(name + " is too wide").isFalse();
   }
 }

@@ -15,48 +15,48 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the incident report after a real failover. */
 @Tag("slow")
-final class IncidentReportIT extends OneReaderOfFaults {
+final class IncidentReportIT extends BrowserFaultTestBase {
   @Test
   void reportShowsIncidentAndAcceptsNotesAndFollowUps() {
     String id = failedOver();
-    reader.signIn("/incidents/" + id).awaitLive();
+    dashboardBrowser.signIn("/incidents/" + id).awaitLive();
 
-    reader.find(".page-head .actions a").click();
-    assertThat(reader.find("h1")).hasText("Incident report");
-    assertThat(reader.find("#phases [data-phase='WRITABLE']")).isVisible();
-    assertThat(reader.find("[data-key='rto']")).containsText("ms");
-    assertThat(reader.find("[data-rule='primary-dead']").first())
+    dashboardBrowser.find(".page-head .actions a").click();
+    assertThat(dashboardBrowser.find("h1")).hasText("Incident report");
+    assertThat(dashboardBrowser.find("#phases [data-phase='WRITABLE']")).isVisible();
+    assertThat(dashboardBrowser.find("[data-key='rto']")).containsText("ms");
+    assertThat(dashboardBrowser.find("[data-rule='primary-dead']").first())
         .containsText("reports primary down");
-    assertThat(reader.find("#steps tbody tr").first()).isVisible();
-    assertThat(reader.find("figure[data-node] path.lag").first())
+    assertThat(dashboardBrowser.find("#steps tbody tr").first()).isVisible();
+    assertThat(dashboardBrowser.find("figure[data-node] path.lag").first())
         .hasAttribute("d", Pattern.compile("M.*"));
-    assertThat(reader.find("#timeline [data-type='incident.promoted']")).isVisible();
+    assertThat(dashboardBrowser.find("#timeline [data-type='incident.promoted']")).isVisible();
 
-    reader.field("text").fill("A fibre was cut\nnear the harbour.");
-    reader.press("note");
-    assertThat(reader.find("blockquote")).containsText("near the harbour");
-    assertThat(reader.find("blockquote footer")).containsText("admin");
+    dashboardBrowser.field("text").fill("A fibre was cut\nnear the harbour.");
+    dashboardBrowser.press("note");
+    assertThat(dashboardBrowser.find("blockquote")).containsText("near the harbour");
+    assertThat(dashboardBrowser.find("blockquote footer")).containsText("admin");
 
-    reader.field("what").fill("Order a second fibre");
-    reader.field("due").fill("soon");
-    reader.press("add");
-    assertThat(reader.find(".field:has([id='form:due']) .ui-message-error"))
+    dashboardBrowser.field("what").fill("Order a second fibre");
+    dashboardBrowser.field("due").fill("soon");
+    dashboardBrowser.press("add");
+    assertThat(dashboardBrowser.find(".field:has([id='form:due']) .ui-message-error"))
         .containsText("must be a date such as");
-    reader.field("due").fill("2026-12-24");
-    reader.field("owner").fill("bob");
-    reader.press("add");
-    assertThat(reader.find("li[data-done='false']")).containsText("bob, due 2026-12-24");
-    reader.screenshot("incident-report");
-    assertThat(reader.violations()).isEmpty();
+    dashboardBrowser.field("due").fill("2026-12-24");
+    dashboardBrowser.field("owner").fill("bob");
+    dashboardBrowser.press("add");
+    assertThat(dashboardBrowser.find("li[data-done='false']")).containsText("bob, due 2026-12-24");
+    dashboardBrowser.screenshot("incident-report");
+    assertThat(dashboardBrowser.violations()).isEmpty();
 
-    reader.field("how").fill("It lies in the ground");
-    reader.press("done");
-    assertThat(reader.find("li[data-done='true']")).containsText("It lies in the ground");
-    assertThat(reader.find("#deeds li:has-text('incident.')")).hasCount(3);
-    reader.page().emulateMedia(new Page.EmulateMediaOptions().setMedia(Media.PRINT));
-    assertThat(reader.find(".bar")).isHidden();
-    reader.screenshot("incident-report-print");
-    assertThat(reader.errors()).isEmpty();
+    dashboardBrowser.field("how").fill("It lies in the ground");
+    dashboardBrowser.press("done");
+    assertThat(dashboardBrowser.find("li[data-done='true']")).containsText("It lies in the ground");
+    assertThat(dashboardBrowser.find("#deeds li:has-text('incident.')")).hasCount(3);
+    dashboardBrowser.page().emulateMedia(new Page.EmulateMediaOptions().setMedia(Media.PRINT));
+    assertThat(dashboardBrowser.find(".bar")).isHidden();
+    dashboardBrowser.screenshot("incident-report-print");
+    assertThat(dashboardBrowser.errors()).isEmpty();
     assertRest(id);
   }
 
@@ -79,30 +79,30 @@ final class IncidentReportIT extends OneReaderOfFaults {
   @Test
   void recoveredPrimaryIsReportedAsFalseAlarm() {
     LabNode silent = system.catalog().primary().orElseThrow();
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
     silent.server().pause();
     String incident;
     try {
-      Locator banner = reader.find("#incidents [data-incident=BLOCKED]:has-text('catalog')");
+      Locator banner = dashboardBrowser.find("#incidents [data-incident=BLOCKED]:has-text('catalog')");
       incident = banner.locator("h2 a").getAttribute("href");
-      reader.page().waitForTimeout(11_000);
+      dashboardBrowser.page().waitForTimeout(11_000);
     } finally {
       silent.server().resume();
     }
     system.program().awaitHealthy();
-    assertThat(reader.find("#incidents")).not().containsText("Action required");
+    assertThat(dashboardBrowser.find("#incidents")).not().containsText("Action required");
 
-    reader.open(incident + "/report");
-    assertThat(reader.find("#summary-title"))
+    dashboardBrowser.open(incident + "/report");
+    assertThat(dashboardBrowser.find("#summary-title"))
         .hasText(
             "False alarm of cluster catalog: "
                 + silent.name()
                 + " was suspected of failure; nothing was changed");
-    assertThat(reader.find("main"))
+    assertThat(dashboardBrowser.find("main"))
         .not()
         .containsText(Pattern.compile("\\d\\d\\W?\\d{3} ms|FAILOVER|RECOVERED"));
-    reader.screenshot("incident-report-false-alarm");
-    assertThat(reader.errors()).isEmpty();
+    dashboardBrowser.screenshot("incident-report-false-alarm");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test

@@ -11,20 +11,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.web.system.Rest;
+import org.failoverdashboard.web.system.AdminRestClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests editing the inventory in the browser. */
 @Tag("slow")
-final class InventoryPagesIT extends OneReader {
+final class InventoryPagesIT extends BrowserTestBase {
   private static final String FOUND = "/clusters/found";
 
   /** Else a test that ended early would leave two clusters that fail the same servers over. */
   @Override
   void tidyUp() throws IOException, InterruptedException {
-    Rest admin = new Rest(system.program().program());
-    Rest.Answer left = admin.get(FOUND);
+    AdminRestClient admin = new AdminRestClient(system.program().program());
+    AdminRestClient.Answer left = admin.get(FOUND);
     if (left.status() == 200) {
       admin.delete(FOUND, left.header("ETag"));
     }
@@ -32,91 +32,91 @@ final class InventoryPagesIT extends OneReader {
 
   @Test
   void createsEditsAndDeletesRegion() {
-    reader.signIn("/inventory/regions/new");
-    reader.fill("code", "il-central-1");
-    reader.fill("name", "Tel Aviv");
-    reader.fill("latitude", "32.08");
-    reader.fill("longitude", "34.78");
-    reader.press("save");
+    dashboardBrowser.signIn("/inventory/regions/new");
+    dashboardBrowser.fill("code", "il-central-1");
+    dashboardBrowser.fill("name", "Tel Aviv");
+    dashboardBrowser.fill("latitude", "32.08");
+    dashboardBrowser.fill("longitude", "34.78");
+    dashboardBrowser.press("save");
     page.waitForURL("**/inventory");
     page.getByText("il-central-1").first().click();
 
-    reader.fill("name", "Israel");
-    reader.press("save");
+    dashboardBrowser.fill("name", "Israel");
+    dashboardBrowser.press("save");
     page.waitForURL("**/inventory");
     assertThat(page.getByText("Israel")).isVisible();
 
-    reader.open("/inventory/regions/il-central-1");
-    reader.fill("confirm", "something else");
-    reader.press("delete");
-    assertThat(reader.message("confirm")).containsText("il-central-1");
-    reader.fill("confirm", "il-central-1");
-    reader.press("delete");
+    dashboardBrowser.open("/inventory/regions/il-central-1");
+    dashboardBrowser.fill("confirm", "something else");
+    dashboardBrowser.press("delete");
+    assertThat(dashboardBrowser.message("confirm")).containsText("il-central-1");
+    dashboardBrowser.fill("confirm", "il-central-1");
+    dashboardBrowser.press("delete");
     page.waitForURL("**/inventory");
     assertThat(page.getByText("il-central-1")).hasCount(0);
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void allInvalidFieldsShowErrorsAndUrlIsKept() {
-    reader.signIn("/inventory/regions/new");
-    reader.fill("code", "eu-central-1");
-    reader.fill("name", "Twice");
-    reader.fill("latitude", "north");
-    reader.fill("longitude", "east");
-    reader.press("save");
-    assertThat(reader.message("latitude")).containsText("must be a number");
-    assertThat(reader.message("longitude")).containsText("must be a number");
+    dashboardBrowser.signIn("/inventory/regions/new");
+    dashboardBrowser.fill("code", "eu-central-1");
+    dashboardBrowser.fill("name", "Twice");
+    dashboardBrowser.fill("latitude", "north");
+    dashboardBrowser.fill("longitude", "east");
+    dashboardBrowser.press("save");
+    assertThat(dashboardBrowser.message("latitude")).containsText("must be a number");
+    assertThat(dashboardBrowser.message("longitude")).containsText("must be a number");
 
-    reader.fill("latitude", "91");
-    reader.fill("longitude", "8");
-    reader.press("save");
-    assertThat(reader.message("code")).containsText("already");
-    assertThat(reader.message("latitude")).containsText("90");
+    dashboardBrowser.fill("latitude", "91");
+    dashboardBrowser.fill("longitude", "8");
+    dashboardBrowser.press("save");
+    assertThat(dashboardBrowser.message("code")).containsText("already");
+    assertThat(dashboardBrowser.message("latitude")).containsText("90");
     assertThat(page.url()).endsWith("/inventory/regions/new");
-    assertThat(reader.field("name")).hasValue("Twice");
-    reader.screenshot("inventory-region-wrong");
+    assertThat(dashboardBrowser.field("name")).hasValue("Twice");
+    dashboardBrowser.screenshot("inventory-region-wrong");
   }
 
   @Test
   void outOfRangePolicyValueShowsFieldError() {
-    reader.signIn("/inventory/clusters/catalog");
-    reader.fill("probe_interval_ms", "-1");
-    reader.press("save");
+    dashboardBrowser.signIn("/inventory/clusters/catalog");
+    dashboardBrowser.fill("probe_interval_ms", "-1");
+    dashboardBrowser.press("save");
 
-    assertThat(reader.message("probe_interval_ms")).isVisible();
-    reader.open("/inventory/clusters/catalog");
-    assertThat(reader.field("probe_interval_ms")).hasValue("250");
+    assertThat(dashboardBrowser.message("probe_interval_ms")).isVisible();
+    dashboardBrowser.open("/inventory/clusters/catalog");
+    assertThat(dashboardBrowser.field("probe_interval_ms")).hasValue("250");
   }
 
   @Test
   void openClusterPageShowsPolicyChanges() {
-    reader.signIn("/inventory/clusters/catalog");
-    String before = reader.field("cool_down_ms").inputValue();
+    dashboardBrowser.signIn("/inventory/clusters/catalog");
+    String before = dashboardBrowser.field("cool_down_ms").inputValue();
     Page open = page.context().newPage();
     open.navigate("/clusters/catalog");
     Locator coolDown = open.locator("#policy [data-key=cool_down_ms]");
     assertThat(coolDown).isVisible();
 
-    reader.fill("cool_down_ms", "61000");
-    reader.press("save");
+    dashboardBrowser.fill("cool_down_ms", "61000");
+    dashboardBrowser.press("save");
     assertThat(coolDown).containsText("1 min 1 s");
 
-    reader.fill("cool_down_ms", before);
-    reader.press("save");
+    dashboardBrowser.fill("cool_down_ms", before);
+    dashboardBrowser.press("save");
     assertThat(coolDown).not().containsText("1 min 1 s");
   }
 
   @Test
   void pauseButtonDoesNotResumeAfterConcurrentPause() {
-    reader.signIn("/inventory/clusters/catalog");
-    assertThat(reader.field("pause")).hasText("Pause automatic actions");
+    dashboardBrowser.signIn("/inventory/clusters/catalog");
+    assertThat(dashboardBrowser.field("pause")).hasText("Pause automatic actions");
     hold("pause");
     try {
-      reader.fill("reason", "a new switch");
-      reader.press("pause");
+      dashboardBrowser.fill("reason", "a new switch");
+      dashboardBrowser.press("pause");
 
-      assertThat(reader.field("pause")).hasText("Resume automatic actions");
+      assertThat(dashboardBrowser.field("pause")).hasText("Resume automatic actions");
     } finally {
       hold("resume");
     }
@@ -130,66 +130,66 @@ final class InventoryPagesIT extends OneReader {
 
   @Test
   void nodePageChecksPrivileges() {
-    reader.signIn("/inventory/clusters/orders/nodes/orders-us-east-1");
-    reader.press("ask");
+    dashboardBrowser.signIn("/inventory/clusters/orders/nodes/orders-us-east-1");
+    dashboardBrowser.press("ask");
 
     assertThat(page.getByRole(AriaRole.ROWHEADER).getByText("promote")).isVisible();
     assertThat(page.url()).endsWith("/nodes/orders-us-east-1");
-    assertThat(reader.violations()).isEmpty();
+    assertThat(dashboardBrowser.violations()).isEmpty();
   }
 
   @Test
   void unreachableNodeIsRejected() {
-    reader.signIn("/inventory/clusters/catalog/nodes/new");
-    reader.fill("name", "catalog-nowhere");
+    dashboardBrowser.signIn("/inventory/clusters/catalog/nodes/new");
+    dashboardBrowser.fill("name", "catalog-nowhere");
     page.locator("[id='form:region']").selectOption("us-west-2");
-    reader.fill("host", "no-such-host.invalid");
-    reader.fill("user", "failover");
-    reader.fill("password", "x");
-    reader.press("save");
+    dashboardBrowser.fill("host", "no-such-host.invalid");
+    dashboardBrowser.fill("user", "failover");
+    dashboardBrowser.fill("password", "x");
+    dashboardBrowser.press("save");
 
-    assertThat(reader.message("host")).isVisible();
-    reader.open("/inventory/clusters/catalog");
+    assertThat(dashboardBrowser.message("host")).isVisible();
+    dashboardBrowser.open("/inventory/clusters/catalog");
     assertThat(page.getByText("catalog-nowhere")).hasCount(0);
   }
 
   @Test
   void importPreviewsChangesBeforeApplyingThem() {
-    reader.signIn("/inventory/import");
-    reader.fill(
+    dashboardBrowser.signIn("/inventory/import");
+    dashboardBrowser.fill(
         "document",
         "regions:\n  - {code: eu-west-1, name: Connemara, latitude: 53.3, longitude: -9.8}\n");
-    reader.press("preview");
+    dashboardBrowser.press("preview");
     assertThat(page.getByText("Pending changes")).isVisible();
     assertThat(page.locator("main")).containsText("region eu-west-1");
-    reader.open("/inventory");
+    dashboardBrowser.open("/inventory");
     assertThat(page.getByText("Connemara")).hasCount(0);
 
-    reader.open("/inventory/import");
+    dashboardBrowser.open("/inventory/import");
     String place = "regions:\n  - {code: qa-1, name: Doha, latitude: 25.3, longitude: 51.5}\n";
-    reader.fill("document", place);
-    reader.press("write");
+    dashboardBrowser.fill("document", place);
+    dashboardBrowser.press("write");
     assertThat(page.getByText("Applied changes")).isVisible();
     assertThat(page.locator("main table")).containsText("region qa-1");
-    reader.open("/inventory/regions/qa-1");
-    reader.fill("confirm", "qa-1");
-    reader.press("delete");
+    dashboardBrowser.open("/inventory/regions/qa-1");
+    dashboardBrowser.fill("confirm", "qa-1");
+    dashboardBrowser.press("delete");
     page.waitForURL("**/inventory");
 
-    reader.open("/inventory/import");
-    reader.fill("document", "Grappe;Serveur\nbilling;db1\n");
-    reader.press("write");
+    dashboardBrowser.open("/inventory/import");
+    dashboardBrowser.fill("document", "Grappe;Serveur\nbilling;db1\n");
+    dashboardBrowser.press("write");
     assertThat(page.locator("main")).containsText("needs the columns cluster and host");
 
-    reader.open("/inventory/import");
-    reader.fill(
+    dashboardBrowser.open("/inventory/import");
+    dashboardBrowser.fill(
         "document", "cluster;host;region;role;user;password\nbilling;db1;nowhere;primary;u;p\n");
-    reader.press("preview");
+    dashboardBrowser.press("preview");
     assertThat(page.locator("main")).containsText("(line 2) there is no region nowhere");
 
-    reader.open("/inventory/import");
-    reader.fill("document", "regions:\n  - {code: [\n");
-    reader.press("write");
+    dashboardBrowser.open("/inventory/import");
+    dashboardBrowser.fill("document", "regions:\n  - {code: [\n");
+    dashboardBrowser.press("write");
     assertThat(page.locator("main")).containsText("check the syntax");
   }
 
@@ -199,55 +199,55 @@ final class InventoryPagesIT extends OneReader {
     LabNode standby =
         system.catalog().nodes().stream().filter(node -> node != primary).findFirst().orElseThrow();
     Credentials observer = system.catalog().observer();
-    reader.signIn("/inventory");
+    dashboardBrowser.signIn("/inventory");
     page.getByText("Add a cluster").click();
-    reader.fill("host", "127.0.0.1");
-    reader.fill("port", String.valueOf(primary.server().port()));
-    reader.fill("user", observer.user());
-    reader.fill("password", "not the password");
-    reader.field("region").selectOption("eu-west-1");
-    reader.press("find");
+    dashboardBrowser.fill("host", "127.0.0.1");
+    dashboardBrowser.fill("port", String.valueOf(primary.server().port()));
+    dashboardBrowser.fill("user", observer.user());
+    dashboardBrowser.fill("password", "not the password");
+    dashboardBrowser.field("region").selectOption("eu-west-1");
+    dashboardBrowser.press("find");
     assertThat(page.locator("main .ui-message-error, main .ui-messages-error").first())
         .containsText("password");
 
-    reader.fill("name", "found");
-    reader.fill("addresses", standby.name() + " = 127.0.0.1:1");
-    reader.fill("password", observer.password());
-    reader.press("create");
+    dashboardBrowser.fill("name", "found");
+    dashboardBrowser.fill("addresses", standby.name() + " = 127.0.0.1:1");
+    dashboardBrowser.fill("password", observer.password());
+    dashboardBrowser.press("create");
     assertThat(page.locator("main")).containsText("Some nodes were not found:");
-    assertThat(reader.message("incomplete"))
+    assertThat(dashboardBrowser.message("incomplete"))
         .containsText("Fix the problems above, or select this option");
 
-    reader.fill("addresses", standby.name() + " = 127.0.0.1:" + standby.server().port());
-    reader.fill("password", observer.password());
-    reader.fill("name", "catalog");
-    reader.press("find");
+    dashboardBrowser.fill("addresses", standby.name() + " = 127.0.0.1:" + standby.server().port());
+    dashboardBrowser.fill("password", observer.password());
+    dashboardBrowser.fill("name", "catalog");
+    dashboardBrowser.press("find");
     assertThat(page.locator("main .found")).containsText("there is a cluster catalog");
-    reader.fill("name", "found");
-    reader.press("find");
+    dashboardBrowser.fill("name", "found");
+    dashboardBrowser.press("find");
     assertThat(page.locator("main h2:text-is('Found: found')")).isVisible();
     assertThat(page.locator("main .found")).not().containsText("Creating the cluster would fail");
     assertThat(page.locator("main table")).containsText(standby.name());
-    reader.press("create");
+    dashboardBrowser.press("create");
     page.waitForURL("**/inventory" + FOUND);
-    assertThat(reader.field("automatic_failover")).not().isChecked();
+    assertThat(dashboardBrowser.field("automatic_failover")).not().isChecked();
     assertThat(page.locator("#readiness [data-check=automatic-failover-off]")).isVisible();
 
-    reader.fill("cool_down_ms", "61000");
-    reader.press("save");
-    assertThat(reader.field("cool_down_ms")).hasValue("61000");
-    reader.open("/inventory");
+    dashboardBrowser.fill("cool_down_ms", "61000");
+    dashboardBrowser.press("save");
+    assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61000");
+    dashboardBrowser.open("/inventory");
     Download export = page.waitForDownload(() -> page.getByText("Export").click());
     assertThat(export.suggestedFilename()).isEqualTo("inventory.yaml");
     assertThat(Files.readString(export.path()))
         .contains("name: found", "cool_down_ms: 61000")
         .doesNotContain(observer.password());
 
-    reader.open("/inventory" + FOUND);
-    reader.fill("confirm", "found");
-    reader.press("delete");
+    dashboardBrowser.open("/inventory" + FOUND);
+    dashboardBrowser.fill("confirm", "found");
+    dashboardBrowser.press("delete");
     page.waitForURL("**/inventory");
     assertThat(page.getByText("Show found")).hasCount(0);
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 }

@@ -44,33 +44,33 @@ final class ManyRegionsIT {
 
   @ParameterizedTest
   @EnumSource
-  void showsReadableCellPerRegionWorstFirst(Look look) {
-    try (Reader reader = signedIn(look)) {
-      new Told(reader, many::snapshot);
-      openOverview(reader);
-      assertThat(reader.find(".cell")).hasCount(COUNT);
-      assertThat(reader.find(".cell").first()).hasAttribute("data-look", "Down");
-      assertThat(reader.find("#clusters tr")).hasCount(50);
-      assertThat(reader.find("#regions-wrong [data-state=failed] a").first()).hasText("place-0000");
-      assertThat(reader.find("#regions-wrong [data-state=doubt] a")).hasCount(9);
-      assertThat(cellWidth(reader)).isGreaterThanOrEqualTo(SMALLEST_TARGET);
-      reader.screenshot("overview-1000");
-      assertThat(reader.scrollsSideways()).isFalse();
-      assertThat(reader.errors()).isEmpty();
+  void showsReadableCellPerRegionWorstFirst(BrowserProfile browserProfile) {
+    try (DashboardBrowser dashboardBrowser = signedIn(browserProfile)) {
+      new FakeLiveSocket(dashboardBrowser, many::snapshot);
+      openOverview(dashboardBrowser);
+      assertThat(dashboardBrowser.find(".cell")).hasCount(COUNT);
+      assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-look", "Down");
+      assertThat(dashboardBrowser.find("#clusters tr")).hasCount(50);
+      assertThat(dashboardBrowser.find("#regions-wrong [data-state=failed] a").first()).hasText("place-0000");
+      assertThat(dashboardBrowser.find("#regions-wrong [data-state=doubt] a")).hasCount(9);
+      assertThat(cellWidth(dashboardBrowser)).isGreaterThanOrEqualTo(SMALLEST_TARGET);
+      dashboardBrowser.screenshot("overview-1000");
+      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
   @Test
   void keepsRenderingAtHundredChangesPerSecond() {
-    try (Reader reader = signedIn(Look.LIGHT)) {
-      Told told = new Told(reader, many::snapshot);
-      openOverview(reader);
-      assertThat(reader.find(".cell")).hasCount(COUNT);
-      Page page = reader.page();
+    try (DashboardBrowser dashboardBrowser = signedIn(BrowserProfile.LIGHT)) {
+      FakeLiveSocket fakeLiveSocket = new FakeLiveSocket(dashboardBrowser, many::snapshot);
+      openOverview(dashboardBrowser);
+      assertThat(dashboardBrowser.find(".cell")).hasCount(COUNT);
+      Page page = dashboardBrowser.page();
       page.evaluate(WATCH);
       for (int tenth = 0; tenth < SECONDS * 10; tenth++) {
         for (int i = 0; i < 10; i++) {
-          told.push(many.change());
+          fakeLiveSocket.push(many.change());
         }
         page.waitForTimeout(100);
       }
@@ -78,28 +78,28 @@ final class ManyRegionsIT {
       System.out.println("frames in about " + SECONDS + " s with 100 changes a second: " + frames);
       assertThat(frames).isGreaterThan(SECONDS * FEWEST_FRAMES);
 
-      told.push(many.failure(1));
-      assertThat(reader.find(".cell[data-region='place-0001']"))
+      fakeLiveSocket.push(many.failure(1));
+      assertThat(dashboardBrowser.find(".cell[data-region='place-0001']"))
           .hasAttribute("data-look", "Down", SOON);
-      assertThat(reader.find(".cell")).hasCount(COUNT);
-      assertThat(reader.errors()).isEmpty();
+      assertThat(dashboardBrowser.find(".cell")).hasCount(COUNT);
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
   /** From one centre to the next. */
-  private static double cellWidth(Reader reader) {
-    return Double.parseDouble(reader.find(".comb").getAttribute("data-cell"));
+  private static double cellWidth(DashboardBrowser dashboardBrowser) {
+    return Double.parseDouble(dashboardBrowser.find(".comb").getAttribute("data-cell"));
   }
 
-  private Reader signedIn(Look look) {
-    return new Reader(system, look).signIn("/incidents").awaitLive();
+  private DashboardBrowser signedIn(BrowserProfile browserProfile) {
+    return new DashboardBrowser(system, browserProfile).signIn("/incidents").awaitLive();
   }
 
-  private static void openOverview(Reader reader) {
-    reader.open("/");
-    assertThat(reader.find(".cell").nth(COUNT - 1)).isAttached();
+  private static void openOverview(DashboardBrowser dashboardBrowser) {
+    dashboardBrowser.open("/");
+    assertThat(dashboardBrowser.find(".cell").nth(COUNT - 1)).isAttached();
     Object spent =
-        reader
+        dashboardBrowser
             .page()
             .evaluate(
                 "() => { const [n] = performance.getEntriesByType('navigation');"

@@ -29,43 +29,43 @@ final class MovePageIT {
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "PHONE"})
-  void evacuationCanBePausedResumedAndRetried(Look look) {
-    try (Reader reader = new Reader(system, look)) {
-      Page page = reader.page();
+  void evacuationCanBePausedResumedAndRetried(BrowserProfile browserProfile) {
+    try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
+      Page page = dashboardBrowser.page();
       page.route("**/api/v1/moves/" + id + "**", this::answer);
-      reader.signIn("/moves/" + id).awaitLive();
+      dashboardBrowser.signIn("/moves/" + id).awaitLive();
 
-      assertThat(reader.find("#clusters tbody tr")).hasCount(CLUSTERS);
-      assertThat(reader.find("#figures")).containsText("60 of 100");
-      assertThat(row(reader, 1)).containsText("its primary failed and was replaced: it is dead");
-      assertThat(row(reader, 2)).containsText("c002-b has no way to its primary");
-      assertThat(row(reader, 70)).containsText("another operation is pending or running");
-      assertThat(row(reader, 0).locator(".course .outage")).hasCount(1);
-      assertThat(row(reader, 99).locator(".course .outage")).hasCount(0);
-      reader.inspect("move-of-a-hundred");
+      assertThat(dashboardBrowser.find("#clusters tbody tr")).hasCount(CLUSTERS);
+      assertThat(dashboardBrowser.find("#figures")).containsText("60 of 100");
+      assertThat(row(dashboardBrowser, 1)).containsText("its primary failed and was replaced: it is dead");
+      assertThat(row(dashboardBrowser, 2)).containsText("c002-b has no way to its primary");
+      assertThat(row(dashboardBrowser, 70)).containsText("another operation is pending or running");
+      assertThat(row(dashboardBrowser, 0).locator(".course .outage")).hasCount(1);
+      assertThat(row(dashboardBrowser, 99).locator(".course .outage")).hasCount(0);
+      dashboardBrowser.inspect("move-of-a-hundred");
 
-      reader.find("[data-do=hold]").click();
-      assertThat(reader.find("#badges")).containsText("Paused");
-      reader.find("[data-do=go-on]").focus();
+      dashboardBrowser.find("[data-do=hold]").click();
+      assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
+      dashboardBrowser.find("[data-do=go-on]").focus();
       page.keyboard().press("Enter");
-      assertThat(reader.find("#badges")).containsText("In progress");
+      assertThat(dashboardBrowser.find("#badges")).containsText("In progress");
       assertThat(sent).containsExactly("hold", "go-on");
 
       sent.add("end");
-      assertThat(reader.find("#badges")).containsText("Incomplete");
-      assertThat(reader.find("#figures")).containsText("Longest outage");
-      reader.inspect("move-of-a-hundred-ended");
+      assertThat(dashboardBrowser.find("#badges")).containsText("Incomplete");
+      assertThat(dashboardBrowser.find("#figures")).containsText("Longest outage");
+      dashboardBrowser.inspect("move-of-a-hundred-ended");
       page.evaluate("window.print = () => { window.printed = true; }");
-      reader.find("[data-do=print]").click();
+      dashboardBrowser.find("[data-do=print]").click();
       assertThat(page.evaluate("window.printed")).isEqualTo(true);
-      reader.find("[data-do=try-again]").click();
-      assertThat(reader.find("#badges")).containsText("In progress");
-      assertThat(reader.errors()).isEmpty();
+      dashboardBrowser.find("[data-do=try-again]").click();
+      assertThat(dashboardBrowser.find("#badges")).containsText("In progress");
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
-  private static Locator row(Reader reader, int number) {
-    return reader.find("tr[data-cluster=" + name(number) + "]");
+  private static Locator row(DashboardBrowser dashboardBrowser, int number) {
+    return dashboardBrowser.find("tr[data-cluster=" + name(number) + "]");
   }
 
   private void answer(Route route) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.lab.ProgramClient.Answer;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * desktop and phone sizes.
  */
 @Tag("slow")
-final class OnCallIT extends OneReaderOfFaults {
+final class OnCallIT extends BrowserFaultTestBase {
   /** One that ended a moment ago is shown beside it. */
   private static final String UNENDED =
       "#incidents article:is([data-incident=RUNNING], [data-incident=BLOCKED])";
@@ -45,10 +45,10 @@ final class OnCallIT extends OneReaderOfFaults {
   @Test
   void unresponsivePrimaryFailsOverAfterOverride() {
     LabNode silent = system.catalog().primary().orElseThrow();
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
     silent.server().pause();
     try {
-      Locator banner = reader.find(UNENDED + ":has-text('catalog')");
+      Locator banner = dashboardBrowser.find(UNENDED + ":has-text('catalog')");
       assertThat(banner).containsText("Action required");
       banner.locator("[data-key=act]").click();
 
@@ -62,13 +62,13 @@ final class OnCallIT extends OneReaderOfFaults {
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
       dialog.locator("a[href*='/incidents/']").click();
-      assertThat(reader.find("#figures [data-key=RPO]"))
+      assertThat(dashboardBrowser.find("#figures [data-key=RPO]"))
           .containsText(Pattern.compile("loss possible|at least"));
-      everywhere("on-call-not-proved", reader.find("#figures [data-key=RPO]"));
+      everywhere("on-call-not-proved", dashboardBrowser.find("#figures [data-key=RPO]"));
     } finally {
       silent.server().resume();
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
@@ -76,23 +76,23 @@ final class OnCallIT extends OneReaderOfFaults {
     LabNode primary = system.orders().primary().orElseThrow();
     List<LabNode> standbys =
         system.orders().nodes().stream().filter(node -> node != primary).toList();
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
     long before = downtime();
     standbys.forEach(standby -> standby.server().stop(StopMode.IMMEDIATE));
     try {
-      Locator banner = reader.find(UNENDED + ":has-text('orders')");
+      Locator banner = dashboardBrowser.find(UNENDED + ":has-text('orders')");
       assertThat(banner).containsText("Action required");
       assertThat(banner).containsText("writes are stalled on " + primary.name());
-      assertThat(reader.find("#counters [data-key='Active incidents']")).containsText("1");
+      assertThat(dashboardBrowser.find("#counters [data-key='Active incidents']")).containsText("1");
       assertThat(page).hasTitle(Pattern.compile("\\(1\\) .*"));
-      assertThat(reader.find("#regions-wrong")).containsText(primary.region());
+      assertThat(dashboardBrowser.find("#regions-wrong")).containsText(primary.region());
       assertThat(downtime()).isGreaterThan(before);
       everywhere("on-call-stalled", banner.locator("[data-key=act]"));
       banner.locator("[data-do=take]").click();
       assertThat(banner).containsText("You acknowledged");
       String incident = banner.locator("h2 a").getAttribute("href");
 
-      reader.open("/clusters/orders?do=switchover");
+      dashboardBrowser.open("/clusters/orders?do=switchover");
       assertThat(dialog("switchover")).containsText("Start " + standbys.getFirst().name());
       dialog("switchover").locator("[data-do=commit-alone]").click();
       Locator dialog = dialog("commit-alone");
@@ -101,16 +101,16 @@ final class OnCallIT extends OneReaderOfFaults {
       everywhere("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
-      assertThat(reader.find("#incidents")).not().containsText("Action required");
-      reader.open(incident + "/report");
-      assertThat(reader.find("#summary-title"))
+      assertThat(dashboardBrowser.find("#incidents")).not().containsText("Action required");
+      dashboardBrowser.open(incident + "/report");
+      assertThat(dashboardBrowser.find("#summary-title"))
           .hasText(
               "Write stall of cluster orders: " + primary.name() + " could not complete writes");
     } finally {
       standbys.forEach(standby -> standby.server().start());
       waitForStandbysAgain(primary);
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private static void waitForStandbysAgain(LabNode primary) {
@@ -133,7 +133,7 @@ final class OnCallIT extends OneReaderOfFaults {
   @Test
   void switchoverPromotesPreviewedTarget() {
     LabNode primary = system.orders().primary().orElseThrow();
-    reader.signIn("/clusters/orders?do=switchover").awaitLive();
+    dashboardBrowser.signIn("/clusters/orders?do=switchover").awaitLive();
     for (LabNode standby : system.orders().nodes()) {
       if (standby != primary) {
         dialog("switchover").locator("[name=target]").selectOption(standby.name());
@@ -147,9 +147,9 @@ final class OnCallIT extends OneReaderOfFaults {
     dialog("switchover").locator("[data-do=order]").click();
 
     assertThat(dialog("switchover").locator("[data-state=COMPLETED]")).isVisible();
-    assertThat(reader.find("#nodes-table tr[data-node='" + last + "']"))
+    assertThat(dashboardBrowser.find("#nodes-table tr[data-node='" + last + "']"))
         .hasAttribute("data-state", "PRIMARY");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
@@ -159,39 +159,39 @@ final class OnCallIT extends OneReaderOfFaults {
             .filter(node -> !node.isPrimary())
             .findFirst()
             .orElseThrow();
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
-      Locator row = reader.find("tr[data-cluster=catalog]");
+      Locator row = dashboardBrowser.find("tr[data-cluster=catalog]");
       assertThat(row.locator("[data-label=State]")).hasText("Cannot fail over");
-      assertThat(reader.find("#counters [data-key='Clusters healthy']")).containsText("1 of 2");
+      assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']")).containsText("1 of 2");
       everywhere("on-call-not-ready", row.locator("[data-label=State] .badge"));
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
-    assertThat(reader.find("tr[data-cluster=catalog] [data-label=State]")).hasText("Healthy");
+    assertThat(dashboardBrowser.find("tr[data-cluster=catalog] [data-label=State]")).hasText("Healthy");
   }
 
   @Test
   void clusterWithoutStandbyCannotFailOver() {
-    ProgramClient client = system.program().client();
+    DashboardClient client = system.program().client();
     String before = client.get("/api/v1/inventory").asText();
     client.postYaml(IMPORT, system.outsideTheLab());
     try {
-      reader.signIn("/").awaitLive();
-      Locator state = reader.find("tr[data-cluster=far] [data-label=State]");
+      dashboardBrowser.signIn("/").awaitLive();
+      Locator state = dashboardBrowser.find("tr[data-cluster=far] [data-label=State]");
       assertThat(state).hasText("Cannot fail over");
       assertThat(state).hasAttribute("title", "far-1 accepts writes and has no standby");
       everywhere("on-call-alone-from-the-start", state.locator(".badge"));
     } finally {
       client.postYaml(IMPORT + "&prune=true", before);
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void pauseShowsRequesterAndExpires() {
-    reader.signIn("/clusters/orders?do=pause").awaitLive();
+    dashboardBrowser.signIn("/clusters/orders?do=pause").awaitLive();
     assertThat(dialog("pause").locator("[name=lasts]")).hasValue("60");
     dialog("pause").locator("[name=reason]").fill("moving the site");
     dialog("pause").locator("[name=lasts]").selectOption("at");
@@ -202,11 +202,11 @@ final class OnCallIT extends OneReaderOfFaults {
     dialog("pause").locator("[type=submit]").click();
     assertThat(dialog("pause")).isHidden();
 
-    reader.open("/").awaitLive();
-    Locator notice = reader.find("[data-paused=orders]");
+    dashboardBrowser.open("/").awaitLive();
+    Locator notice = dashboardBrowser.find("[data-paused=orders]");
     assertThat(notice).containsText(Pattern.compile("until .*Set by admin: moving the site"));
-    assertThat(reader.find("#counters [data-key='Clusters paused']")).containsText("1");
-    everywhere("on-call-paused", reader.find("tr[data-cluster=orders] [data-label=State] .badge"));
+    assertThat(dashboardBrowser.find("#counters [data-key='Clusters paused']")).containsText("1");
+    everywhere("on-call-paused", dashboardBrowser.find("tr[data-cluster=orders] [data-label=State] .badge"));
 
     String soon = system.time().now().plusSeconds(5).toString();
     String anew = "{\"reason\": \"almost done\", \"until\": \"" + soon + "\"}";
@@ -214,8 +214,8 @@ final class OnCallIT extends OneReaderOfFaults {
     assertThat(system.program().client().send("POST", path, anew).status()).isEqualTo(200);
 
     assertThat(notice).hasCount(0);
-    assertThat(reader.find("#events")).containsText("the duration set by admin has expired");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.find("#events")).containsText("the duration set by admin has expired");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
@@ -223,42 +223,42 @@ final class OnCallIT extends OneReaderOfFaults {
     LabNode dead = system.catalog().primary().orElseThrow();
     String why = "{\"reason\": \"moving the site\"}";
     system.program().client().send("POST", "/api/v1/clusters/catalog/pause", why);
-    reader.signIn("/").awaitLive();
+    dashboardBrowser.signIn("/").awaitLive();
     dead.server().killHost();
 
-    Locator banner = reader.find(UNENDED + ":has-text('catalog')");
+    Locator banner = dashboardBrowser.find(UNENDED + ":has-text('catalog')");
     assertThat(banner).containsText("Action required");
     assertThat(banner.locator("[data-key=act]")).hasText("Resume automatic actions …");
     banner.locator("h2 a").click();
-    Locator present = reader.find("#present");
+    Locator present = dashboardBrowser.find("#present");
     assertThat(present).containsText("Primary down");
     assertThat(present.locator("[data-box='" + dead.name() + "']")).containsText("Down");
-    assertThat(reader.find("#player .said")).not().containsText("Healthy");
+    assertThat(dashboardBrowser.find("#player .said")).not().containsText("Healthy");
     everywhere("on-call-present", present.locator("[data-key=failover]"));
 
-    reader.find("#acts [data-key=act]").click();
+    dashboardBrowser.find("#acts [data-key=act]").click();
     dialog("pause").locator("[name=reason]").fill("shops have to sell");
     dialog("pause").locator("[type=submit]").click();
-    assertThat(reader.find("#badges")).not().containsText("Primary down");
-    assertThat(reader.find("#incidents")).not().containsText("Action required");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.find("#badges")).not().containsText("Primary down");
+    assertThat(dashboardBrowser.find("#incidents")).not().containsText("Action required");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   @Tag("long")
   void cooldownShowsCountdownAndCanBeOverridden() {
     try {
-      reader.signIn("/").awaitLive();
+      dashboardBrowser.signIn("/").awaitLive();
       LabNode first = system.orders().primary().orElseThrow();
       first.server().killHost();
-      assertThat(reader.find("#incidents article:has-text('" + first.name() + " →')")).isVisible();
+      assertThat(dashboardBrowser.find("#incidents article:has-text('" + first.name() + " →')")).isVisible();
       system.program().awaitHealthy();
       // Not before: the failover of another test would hold back the first one.
       coolDown(Duration.ofHours(1));
       LabNode second = system.orders().primary().orElseThrow();
       second.server().killHost();
 
-      Locator banner = reader.find(UNENDED + ":has-text('primary " + second.name() + "')");
+      Locator banner = dashboardBrowser.find(UNENDED + ":has-text('primary " + second.name() + "')");
       assertThat(banner).containsText("Automatic failover in");
       everywhere("on-call-cool-down", banner.locator("[data-key=act]"));
       banner.locator("[data-key=act]").click();
@@ -271,7 +271,7 @@ final class OnCallIT extends OneReaderOfFaults {
     } finally {
       coolDown(Duration.ZERO);
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** What the rules say of a full disk is tried with them; here is how it is shown. */
@@ -286,7 +286,7 @@ final class OnCallIT extends OneReaderOfFaults {
                     .setBody(
                         WITHOUT_ROOM.formatted(
                             route.request().postData().contains("no-room") ? "" : NO_ROOM))));
-    reader.signIn("/clusters/catalog?do=failover").awaitLive();
+    dashboardBrowser.signIn("/clusters/catalog?do=failover").awaitLive();
 
     Locator dialog = dialog("failover");
     assertThat(dialog).containsText("Not possible");
@@ -294,12 +294,12 @@ final class OnCallIT extends OneReaderOfFaults {
     everywhere("on-call-no-room", dialog.locator("[name=override]"));
     dialog.locator("[name=override]").check();
     assertThat(dialog).containsText("Ready to run");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private void coolDown(Duration lasting) {
     String path = "/api/v1/clusters/orders/policy";
-    ProgramClient client = system.program().client();
+    DashboardClient client = system.program().client();
     Answer now = client.send("GET", path, "");
     ObjectNode policy = now.body().deepCopy();
     policy.put("cool_down_ms", lasting.toMillis());
@@ -313,15 +313,15 @@ final class OnCallIT extends OneReaderOfFaults {
   /** It is there at a desk and on a phone, where nothing makes the page wider than that. */
   private void everywhere(String picture, Locator what) {
     assertThat(what).isVisible();
-    reader.screenshot(picture + "-desk");
+    dashboardBrowser.screenshot(picture + "-desk");
     page.setViewportSize(390, 844);
     try {
       assertThat(what).isVisible();
-      assertThat(reader.scrollsSideways()).isFalse();
-      assertThat(reader.violations()).isEmpty();
-      reader.screenshot(picture + "-phone");
+      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.violations()).isEmpty();
+      dashboardBrowser.screenshot(picture + "-phone");
     } finally {
-      page.setViewportSize(Look.LIGHT.width, Look.LIGHT.height);
+      page.setViewportSize(BrowserProfile.LIGHT.width, BrowserProfile.LIGHT.height);
     }
   }
 }

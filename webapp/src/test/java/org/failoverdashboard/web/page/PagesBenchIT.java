@@ -87,9 +87,9 @@ final class PagesBenchIT {
 
   @Test
   void thousandRegionsMeetLoadFrameRateAndMemoryTargets() throws IOException {
-    try (Reader reader = new Reader(system, Look.LIGHT)) {
-      reader.signIn("/incidents").awaitLive();
-      Page page = reader.page();
+    try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
+      dashboardBrowser.signIn("/incidents").awaitLive();
+      Page page = dashboardBrowser.page();
       page.routeWebSocket("**/ws/v1/live**", this::open);
       page.addInitScript(WATCH);
       double usable = usable(page);
@@ -114,7 +114,7 @@ final class PagesBenchIT {
           .as("frames a second")
           .isGreaterThanOrEqualTo(FRAMES_A_SECOND);
       assertThat(heap.getLast()).as("heap in MB").isLessThan(heap.getFirst() * GROWTH);
-      assertThat(reader.errors()).isEmpty();
+      assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 

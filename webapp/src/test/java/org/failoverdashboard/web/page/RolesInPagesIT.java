@@ -12,51 +12,51 @@ import org.junit.jupiter.api.Test;
 
 /** Tests user management and role-dependent page content. */
 @Tag("slow")
-final class RolesInPagesIT extends OneReader {
+final class RolesInPagesIT extends BrowserTestBase {
   private static final String GIVEN = "given by somebody else 1";
   private static final String OWN = "chosen by myself 2 alone";
 
   @Test
   void viewerHasReadOnlyAccessUntilDeleted() {
-    reader.signIn("/access/people/new");
-    reader.fill("name", "page.viewer");
-    reader.fill("password", "short");
+    dashboardBrowser.signIn("/access/people/new");
+    dashboardBrowser.fill("name", "page.viewer");
+    dashboardBrowser.fill("password", "short");
     written("viewer, boss");
-    reader.press("save");
+    dashboardBrowser.press("save");
     assertThat(page.locator("main")).containsText("12 to 128 characters");
     assertThat(page.locator("main")).containsText("viewer, operator, admin or auditor");
-    reader.fill("password", GIVEN);
+    dashboardBrowser.fill("password", GIVEN);
     written("operator:ordesr");
-    reader.press("save");
-    assertThat(reader.message("grants")).containsText("Did you mean orders?");
+    dashboardBrowser.press("save");
+    assertThat(dashboardBrowser.message("grants")).containsText("Did you mean orders?");
     assertThat(page.getByLabel("Scope of role 1")).containsText("ordesr (no such cluster)");
-    reader.fill("password", GIVEN);
+    dashboardBrowser.fill("password", GIVEN);
     page.getByLabel("Scope of role 1").selectOption("");
     page.locator("[aria-label='Role 1']").selectOption("viewer");
-    assertThat(reader.violations()).isEmpty();
-    reader.screenshot("rights-chosen");
-    reader.press("save");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.screenshot("rights-chosen");
+    dashboardBrowser.press("save");
     page.waitForURL("**/access");
     assertThat(page.getByText("must change password").first()).isVisible();
-    assertThat(reader.violations()).isEmpty();
+    assertThat(dashboardBrowser.violations()).isEmpty();
 
-    try (Reader other = new Reader(system, Look.DARK)) {
+    try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
       seesOnly(other);
       other.open("/clusters/orders").awaitLive();
-      reader.open("/access/people/page.viewer");
-      assertThat(reader.violations()).isEmpty();
-      reader.fill("confirm", "page.viewer");
-      reader.press("delete");
+      dashboardBrowser.open("/access/people/page.viewer");
+      assertThat(dashboardBrowser.violations()).isEmpty();
+      dashboardBrowser.fill("confirm", "page.viewer");
+      dashboardBrowser.press("delete");
       page.waitForURL("**/access");
       assertThat(page.getByText("page.viewer")).hasCount(0);
 
       isSentAwayAndBack(other);
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** The page that was open finds out by itself, says so, and is there again afterwards. */
-  private void isSentAwayAndBack(Reader other) {
+  private void isSentAwayAndBack(DashboardBrowser other) {
     other.page().waitForURL("**/login.xhtml**");
     assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
     assertThat(other.violations()).isEmpty();
@@ -70,33 +70,33 @@ final class RolesInPagesIT extends OneReader {
 
   /** As a browser without scripts would send it. */
   private void written(String grants) {
-    reader.field("grants").evaluate("(field, text) => { field.value = text; }", grants);
+    dashboardBrowser.field("grants").evaluate("(field, text) => { field.value = text; }", grants);
   }
 
   @Test
   void accessReviewListsPermittedUsers() {
-    reader.signIn("/access?could=act&on=orders#could");
+    dashboardBrowser.signIn("/access?could=act&on=orders#could");
 
     assertThat(page.locator("#could")).containsText("admin");
     assertThat(page.locator("#deed")).hasValue("act");
     assertThat(page.locator("#where")).hasValue("orders");
-    assertThat(reader.violations()).isEmpty();
-    reader.screenshot("who-could");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.screenshot("who-could");
   }
 
   @Test
   void wallDisplayStaysSignedInAndIsReadOnly() {
-    reader.signIn("/access/keys");
-    reader.fill("name", "wall");
+    dashboardBrowser.signIn("/access/keys");
+    dashboardBrowser.fill("name", "wall");
     page.getByLabel("Wall display key").check();
-    reader.press("create");
+    dashboardBrowser.press("create");
     String secret = page.locator("#secret").innerText();
     assertThat(page.locator("main")).containsText("sign in with the username wall");
     assertThat(page.locator("tr:has-text('wall') [data-label=Expires]")).hasText("never");
-    assertThat(reader.violations()).isEmpty();
-    reader.screenshot("keys-screen");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.screenshot("keys-screen");
 
-    try (Reader screen = new Reader(system, Look.DARK)) {
+    try (DashboardBrowser screen = new DashboardBrowser(system, BrowserProfile.DARK)) {
       screen.open("/?kiosk");
       screen.fillIn("wall", secret);
       screen.awaitLive();
@@ -113,15 +113,15 @@ final class RolesInPagesIT extends OneReader {
       assertThat(screen.page().locator("main"))
           .containsText(Pattern.compile("Ask .*admin.* for the role operator"));
 
-      reader.field("key").selectOption("wall");
-      reader.press("revoke");
+      dashboardBrowser.field("key").selectOption("wall");
+      dashboardBrowser.press("revoke");
       screen.open("/?kiosk");
       screen.page().waitForURL("**/login.xhtml**");
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private static void seesOnly(Reader other) {
+  private static void seesOnly(DashboardBrowser other) {
     Page seen = other.page();
     other.open("/");
     other.fillIn("page.viewer", GIVEN);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
@@ -31,13 +31,13 @@ final class SimulateIT {
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
 
   private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
+  private final DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.LIGHT);
+  private final Page page = dashboardBrowser.page();
 
   @AfterEach
   void leaveHealthy() {
     client().send("DELETE", "/api/v1/simulations", "");
-    reader.close();
+    dashboardBrowser.close();
     system.program().awaitHealthy();
   }
 
@@ -53,51 +53,51 @@ final class SimulateIT {
   }
 
   private void seeAndStopALag(LabNode standby) {
-    reader.signIn("/simulate");
+    dashboardBrowser.signIn("/simulate");
     simulate("lag", "node:catalog/" + standby.name(), "90", "see what a late standby looks like");
-    reader.field("lag_ms").fill(String.valueOf(LAG_MS));
+    dashboardBrowser.field("lag_ms").fill(String.valueOf(LAG_MS));
     press();
 
     assertThat(running()).hasCount(1);
     assertThat(running()).hasAttribute("data-real", "true");
     assertThat(running()).containsText("lag of 3 s on node " + standby.name());
-    assertThat(reader.find("#past [data-type='simulation.started']")).isVisible();
-    reader.screenshot("simulate-running");
-    assertThat(reader.violations()).isEmpty();
+    assertThat(dashboardBrowser.find("#past [data-type='simulation.started']")).isVisible();
+    dashboardBrowser.screenshot("simulate-running");
+    assertThat(dashboardBrowser.violations()).isEmpty();
 
-    reader.open("/clusters/catalog").awaitLive();
-    Locator node = reader.find("#nodes-table tr[data-node='" + standby.name() + "']");
+    dashboardBrowser.open("/clusters/catalog").awaitLive();
+    Locator node = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
     assertThat(node).hasAttribute("data-state", "LAGGING");
     assertThat(node).containsText("Simulated lag");
-    assertThat(reader.find("[data-box='" + standby.name() + "']")).containsText("Simulated lag");
+    assertThat(dashboardBrowser.find("[data-box='" + standby.name() + "']")).containsText("Simulated lag");
     page.waitForFunction(
         "name => fetch('/api/v1/clusters/catalog/samples').then(a => a.json())"
             + ".then(({ nodes }) => nodes.find(n => n.name === name).lag_ms.some(ms => ms > 2500))",
         standby.name(),
         new Page.WaitForFunctionOptions().setPollingInterval(500));
     assertDelayInTheChart(standby);
-    reader.screenshot("cluster-lag");
+    dashboardBrowser.screenshot("cluster-lag");
 
-    reader.open("/").awaitLive();
-    assertThat(reader.find("#map"))
+    dashboardBrowser.open("/").awaitLive();
+    assertThat(dashboardBrowser.find("#map"))
         .hasAttribute("aria-label", Pattern.compile(".*Lagging by simulated lag.*"));
     assertThat(running()).hasCount(1);
-    reader.screenshot("overview-lag");
+    dashboardBrowser.screenshot("overview-lag");
 
     running().locator("[data-do=stop]").click();
     assertThat(running()).hasCount(0);
-    assertThat(reader.find("#map"))
+    assertThat(dashboardBrowser.find("#map"))
         .not()
         .hasAttribute("aria-label", Pattern.compile(".*simulated.*"));
-    assertThat(reader.find("#events [data-type='simulation.ended']").first()).isVisible();
-    reader.open("/clusters/catalog").awaitLive();
+    assertThat(dashboardBrowser.find("#events [data-type='simulation.ended']").first()).isVisible();
+    dashboardBrowser.open("/clusters/catalog").awaitLive();
     assertThat(node).hasAttribute("data-state", "STREAMING");
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** Checks the newest value in the legend of the replay delay chart. */
   private void assertDelayInTheChart(LabNode standby) {
-    Locator chart = reader.find("#charts figure:has-text('Replay delay')");
+    Locator chart = dashboardBrowser.find("#charts figure:has-text('Replay delay')");
     chart.locator(".u-over").scrollIntoViewIfNeeded();
     BoundingBox plot = chart.locator(".u-over").boundingBox();
     page.mouse().move(plot.x + plot.width - 2, plot.y + plot.height / 2);
@@ -109,28 +109,28 @@ final class SimulateIT {
   @ValueSource(strings = {"node", "link", "region"})
   void labFaultsAreRealUntilStopped(String kind) {
     LabNode standby = standbyOf(system.catalog());
-    Locator row = reader.find("#nodes-table tr[data-node='" + standby.name() + "']");
-    reader.signIn("/simulate");
+    Locator row = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
+    dashboardBrowser.signIn("/simulate");
     try (LabWriter writer =
         LabWriter.start(system.catalog(), Duration.ofMillis(20), PATIENCE, system.time())) {
       for (String fault : List.of("outage", "silence", "flapping", "partition")) {
-        reader.open("/simulate").awaitLive();
+        dashboardBrowser.open("/simulate").awaitLive();
         simulate(fault, target(kind, standby), "60", "to see a " + fault);
         press();
         assertThat(running()).hasAttribute("data-real", "true");
         assertThat(running()).containsText(Pattern.compile("\\d+ s left"));
 
-        reader.open("/clusters/catalog").awaitLive();
+        dashboardBrowser.open("/clusters/catalog").awaitLive();
         assertThat(row).containsText("Simulated " + fault);
         assertThat(row).not().hasAttribute("data-state", "STREAMING");
-        reader.find("[data-do=stop-all]").click();
+        dashboardBrowser.find("[data-do=stop-all]").click();
         assertThat(running()).hasCount(0);
         assertThat(row).hasAttribute("data-state", "STREAMING");
         assertThat(row).not().containsText("Simulated");
       }
       assertThat(writer.latest()).isPresent();
     }
-    assertThat(reader.errors()).isEmpty();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** As the form's choices name it. */
@@ -148,21 +148,21 @@ final class SimulateIT {
     String before = client().get("/api/v1/inventory").asText();
     client().postYaml(IMPORT, system.outsideTheLab());
     try {
-      reader.signIn("/simulate?fault=outage&target=node:far/far-1");
-      assertThat(reader.field("fault")).hasValue("outage");
-      assertThat(reader.field("target")).hasValue("node:far/far-1");
-      reader.field("reason").fill("an exercise");
+      dashboardBrowser.signIn("/simulate?fault=outage&target=node:far/far-1");
+      assertThat(dashboardBrowser.field("fault")).hasValue("outage");
+      assertThat(dashboardBrowser.field("target")).hasValue("node:far/far-1");
+      dashboardBrowser.field("reason").fill("an exercise");
       press();
 
       assertThat(running()).hasAttribute("data-real", "false");
       assertThat(running()).containsText("it is only displayed and triggers no action");
-      reader.open("/clusters/far").awaitLive();
-      assertThat(reader.find("#nodes-table tr[data-node='far-1']"))
+      dashboardBrowser.open("/clusters/far").awaitLive();
+      assertThat(dashboardBrowser.find("#nodes-table tr[data-node='far-1']"))
           .containsText("Simulated outage");
 
-      reader.find("[data-do=stop-all]").click();
+      dashboardBrowser.find("[data-do=stop-all]").click();
       assertThat(running()).hasCount(0);
-      assertThat(reader.find("#nodes-table tr[data-node='far-1']"))
+      assertThat(dashboardBrowser.find("#nodes-table tr[data-node='far-1']"))
           .not()
           .containsText("Simulated outage");
     } finally {
@@ -172,57 +172,57 @@ final class SimulateIT {
 
   @Test
   void invalidFieldsAndUrlParametersShowErrors() {
-    reader.signIn("/simulate");
-    reader.field("fault").selectOption("lag");
-    reader.field("lag_ms").fill("late");
-    reader.field("duration_s").fill("9");
+    dashboardBrowser.signIn("/simulate");
+    dashboardBrowser.field("fault").selectOption("lag");
+    dashboardBrowser.field("lag_ms").fill("late");
+    dashboardBrowser.field("duration_s").fill("9");
     press();
-    assertThat(reader.message("lag_ms")).containsText("must be a whole number");
+    assertThat(dashboardBrowser.message("lag_ms")).containsText("must be a whole number");
 
-    reader.field("lag_ms").fill("3001");
-    reader.field("duration_s").fill("60");
-    reader.field("reason").fill("too late");
-    reader.field("target").selectOption("node:catalog/" + standbyOf(system.catalog()).name());
+    dashboardBrowser.field("lag_ms").fill("3001");
+    dashboardBrowser.field("duration_s").fill("60");
+    dashboardBrowser.field("reason").fill("too late");
+    dashboardBrowser.field("target").selectOption("node:catalog/" + standbyOf(system.catalog()).name());
     press();
-    assertThat(reader.message("lag_ms")).containsText("at most 3000 ms in a lab");
+    assertThat(dashboardBrowser.message("lag_ms")).containsText("at most 3000 ms in a lab");
 
-    reader.field("lag_ms").fill("70000");
-    reader.field("duration_s").fill("0");
-    reader.field("reason").fill(" ");
-    reader.field("target").selectOption("");
+    dashboardBrowser.field("lag_ms").fill("70000");
+    dashboardBrowser.field("duration_s").fill("0");
+    dashboardBrowser.field("reason").fill(" ");
+    dashboardBrowser.field("target").selectOption("");
     press();
-    assertThat(reader.message("lag_ms")).containsText("between 1 and 60000 ms, was 70000");
-    assertThat(reader.message("duration_s")).containsText("between 1 and 3600 seconds");
-    assertThat(reader.message("target")).containsText("must be");
-    assertThat(reader.message("reason")).containsText("is required");
+    assertThat(dashboardBrowser.message("lag_ms")).containsText("between 1 and 60000 ms, was 70000");
+    assertThat(dashboardBrowser.message("duration_s")).containsText("between 1 and 3600 seconds");
+    assertThat(dashboardBrowser.message("target")).containsText("must be");
+    assertThat(dashboardBrowser.message("reason")).containsText("is required");
     assertThat(page.url()).endsWith("/simulate");
     assertThat(running()).hasCount(0);
-    reader.screenshot("simulate-wrong");
-    assertThat(reader.violations()).isEmpty();
+    dashboardBrowser.screenshot("simulate-wrong");
+    assertThat(dashboardBrowser.violations()).isEmpty();
 
-    reader.open("/simulate?target=node:orders/nobody");
-    assertThat(reader.find("main .notice").first()).containsText("There is no node:orders/nobody");
-    reader.open("/simulate?fault=flood");
-    assertThat(reader.find("main .notice").first()).containsText("Unknown fault: flood");
-    assertThat(reader.errors()).isEmpty();
+    dashboardBrowser.open("/simulate?target=node:orders/nobody");
+    assertThat(dashboardBrowser.find("main .notice").first()).containsText("There is no node:orders/nobody");
+    dashboardBrowser.open("/simulate?fault=flood");
+    assertThat(dashboardBrowser.find("main .notice").first()).containsText("Unknown fault: flood");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private ProgramClient client() {
+  private DashboardClient client() {
     return system.program().client();
   }
 
   private void simulate(String fault, String target, String seconds, String reason) {
-    reader.field("fault").selectOption(fault);
-    reader.field("target").selectOption(target);
-    reader.field("duration_s").fill(seconds);
-    reader.field("reason").fill(reason);
+    dashboardBrowser.field("fault").selectOption(fault);
+    dashboardBrowser.field("target").selectOption(target);
+    dashboardBrowser.field("duration_s").fill(seconds);
+    dashboardBrowser.field("reason").fill(reason);
   }
 
   private void press() {
-    reader.field("start").click();
+    dashboardBrowser.field("start").click();
   }
 
   private Locator running() {
-    return reader.find("[data-simulation]");
+    return dashboardBrowser.find("[data-simulation]");
   }
 }

@@ -7,21 +7,21 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import java.util.List;
-import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests editing tags and filtering by them on a phone. */
 @Tag("slow")
-final class TagsIT extends OneReader {
+final class TagsIT extends BrowserTestBase {
   private static final String IMPORT = "/api/v1/inventory/import";
 
-  private final ProgramClient client = system.program().client();
+  private final DashboardClient client = system.program().client();
   private String before = "";
 
   TagsIT() {
-    super(Look.PHONE);
+    super(BrowserProfile.PHONE);
   }
 
   @BeforeEach
@@ -36,113 +36,113 @@ final class TagsIT extends OneReader {
 
   @Test
   void tagFilterCombinesWithOthersAndIsKeptInUrl() {
-    reader.signIn("/inventory/clusters/catalog");
-    assertThat(reader.field("tags")).hasValue("team:shop, tier-2");
-    reader.fill("cool_down_ms", "61000");
-    reader.fill("tags", "tier-2, eu:1.0_x, team:shop");
-    reader.press("save");
-    assertThat(reader.field("tags")).hasValue("eu:1.0_x, team:shop, tier-2");
-    assertThat(reader.field("cool_down_ms")).hasValue("61000");
+    dashboardBrowser.signIn("/inventory/clusters/catalog");
+    assertThat(dashboardBrowser.field("tags")).hasValue("team:shop, tier-2");
+    dashboardBrowser.fill("cool_down_ms", "61000");
+    dashboardBrowser.fill("tags", "tier-2, eu:1.0_x, team:shop");
+    dashboardBrowser.press("save");
+    assertThat(dashboardBrowser.field("tags")).hasValue("eu:1.0_x, team:shop, tier-2");
+    assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61000");
 
-    reader.open("/").awaitLive();
+    dashboardBrowser.open("/").awaitLive();
     page.evaluate("window.sameDocument = true");
-    Locator tag = reader.find("tr[data-cluster=catalog] [data-tag='eu:1.0_x']");
+    Locator tag = dashboardBrowser.find("tr[data-cluster=catalog] [data-tag='eu:1.0_x']");
     assertThat(tag.boundingBox().height).as("in one line").isLessThan(40);
-    reader.screenshot("overview-tagged");
+    dashboardBrowser.screenshot("overview-tagged");
     tag.click();
-    assertThat(reader.find("#clusters tr")).hasCount(1);
-    assertThat(reader.find(".cell")).hasCount(2);
-    assertThat(reader.find("#filter [name=tag]")).hasValue("eu:1.0_x");
-    reader.find("#filter [name=text]").fill("us-west");
-    assertThat(reader.find(".cell")).hasCount(1);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
+    assertThat(dashboardBrowser.find(".cell")).hasCount(2);
+    assertThat(dashboardBrowser.find("#filter [name=tag]")).hasValue("eu:1.0_x");
+    dashboardBrowser.find("#filter [name=text]").fill("us-west");
+    assertThat(dashboardBrowser.find(".cell")).hasCount(1);
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     assertThat(page.url()).contains("tag=eu%3A1.0_x").contains("text=us-west");
 
     page.reload();
-    reader.awaitLive();
-    assertThat(reader.find("#filter [name=tag]")).hasValue("eu:1.0_x");
-    assertThat(reader.find(".cell")).hasCount(1);
-    assertThat(reader.find("#clusters tr")).hasCount(1);
+    dashboardBrowser.awaitLive();
+    assertThat(dashboardBrowser.find("#filter [name=tag]")).hasValue("eu:1.0_x");
+    assertThat(dashboardBrowser.find(".cell")).hasCount(1);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
     looksGood();
-    reader.find("#filter button").click();
-    assertThat(reader.find("#clusters tr")).hasCount(2);
-    assertThat(reader.errors()).isEmpty();
+    dashboardBrowser.find("#filter button").click();
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void tagChangesUpdateFilterWithoutReload() {
-    reader.signIn("/?tag=tier-1").awaitLive();
+    dashboardBrowser.signIn("/?tag=tier-1").awaitLive();
     page.evaluate("window.sameDocument = true");
-    assertThat(reader.find("#clusters tr")).hasCount(1);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
 
     tag("catalog", "tier-1");
-    assertThat(reader.find("#clusters tr")).hasCount(2);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);
     tag("catalog", "tier-2");
-    assertThat(reader.find("#clusters tr")).hasCount(1);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
     tag("orders", "tier-0");
 
-    assertThat(reader.find("#filter-wrong")).containsText("There is no tag called tier-1.");
+    assertThat(dashboardBrowser.find("#filter-wrong")).containsText("There is no tag called tier-1.");
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
   }
 
   @Test
   void searchFindsRegionByTag() {
-    reader.signIn("/inventory/regions/us-west-2");
-    reader.fill("tags", "west-coast");
-    reader.press("save");
+    dashboardBrowser.signIn("/inventory/regions/us-west-2");
+    dashboardBrowser.fill("tags", "west-coast");
+    dashboardBrowser.press("save");
     page.waitForURL("**/inventory");
-    assertThat(reader.find(".tag:text-is('west-coast')")).isVisible();
+    assertThat(dashboardBrowser.find(".tag:text-is('west-coast')")).isVisible();
     looksGood();
 
-    reader.open("/incidents").awaitLive();
+    dashboardBrowser.open("/incidents").awaitLive();
     page.keyboard().press("Control+k");
     page.keyboard().type("west-coast");
-    assertThat(reader.find("#found [aria-selected=true]")).containsText("us-west-2");
+    assertThat(dashboardBrowser.find("#found [aria-selected=true]")).containsText("us-west-2");
     page.keyboard().press("Enter");
     page.waitForURL("**/regions/us-west-2");
-    reader.find("#tags .tag").click();
+    dashboardBrowser.find("#tags .tag").click();
     page.waitForURL("**/?tag=west-coast");
-    assertThat(reader.find(".cell")).hasCount(1);
-    assertThat(reader.find("#clusters tr")).hasCount(1);
-    assertThat(reader.find("tr[data-cluster=catalog]")).isVisible();
+    assertThat(dashboardBrowser.find(".cell")).hasCount(1);
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
+    assertThat(dashboardBrowser.find("tr[data-cluster=catalog]")).isVisible();
   }
 
   @Test
   void wallDisplayKeepsOverviewFilter() {
-    reader.signIn("/?tag=tier-2").awaitLive();
+    dashboardBrowser.signIn("/?tag=tier-2").awaitLive();
     page.keyboard().press("Control+k");
     page.keyboard().type("wall display");
     page.keyboard().press("Enter");
 
     page.waitForURL("**/?tag=tier-2&kiosk=");
-    reader.awaitLive();
-    assertThat(reader.find("html")).hasAttribute("data-kiosk", "");
-    assertThat(reader.find("#clusters tr")).hasCount(1);
-    assertThat(reader.find("tr[data-cluster=catalog]")).isVisible();
-    assertThat(reader.find("#clusters-count")).hasText("1 of 2 clusters");
+    dashboardBrowser.awaitLive();
+    assertThat(dashboardBrowser.find("html")).hasAttribute("data-kiosk", "");
+    assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
+    assertThat(dashboardBrowser.find("tr[data-cluster=catalog]")).isVisible();
+    assertThat(dashboardBrowser.find("#clusters-count")).hasText("1 of 2 clusters");
   }
 
   @Test
   void invalidTagShowsFieldError() {
-    reader.signIn("/inventory");
+    dashboardBrowser.signIn("/inventory");
     page.waitForURL("**/inventory");
     for (String path : List.of("clusters/orders", "clusters/new", "regions/us-west-2")) {
-      reader.open("/inventory/" + path);
-      reader.fill("tags", "fine, Not Fine");
-      reader.press("save");
-      assertThat(reader.message("tags")).containsText("must be 1 to 40 lower-case letters");
-      assertThat(reader.field("tags")).hasValue("fine, Not Fine");
+      dashboardBrowser.open("/inventory/" + path);
+      dashboardBrowser.fill("tags", "fine, Not Fine");
+      dashboardBrowser.press("save");
+      assertThat(dashboardBrowser.message("tags")).containsText("must be 1 to 40 lower-case letters");
+      assertThat(dashboardBrowser.field("tags")).hasValue("fine, Not Fine");
       looksGood();
     }
-    reader.fill("tags", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q");
-    reader.press("save");
-    assertThat(reader.message("tags")).containsText("must have at most 16 entries, but has 17");
-    assertThat(reader.errors()).isEmpty();
+    dashboardBrowser.fill("tags", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q");
+    dashboardBrowser.press("save");
+    assertThat(dashboardBrowser.message("tags")).containsText("must have at most 16 entries, but has 17");
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private void looksGood() {
-    assertThat(reader.violations()).isEmpty();
-    assertThat(reader.scrollsSideways()).isFalse();
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    assertThat(dashboardBrowser.scrollsSideways()).isFalse();
   }
 
   private void tag(String cluster, String tag) {

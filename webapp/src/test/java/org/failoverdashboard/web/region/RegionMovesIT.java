@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.ProgramClient.Answer;
+import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.regions.api.time.SystemTime;

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.lab.ProgramClient.Answer;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.DashboardClient.Answer;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
@@ -32,10 +32,10 @@ public final class Regions {
   public static final Duration LIMIT = Duration.ofMinutes(5);
 
   private final Path directory;
-  private final LabProgram program;
+  private final LabDashboard program;
   private final Await await;
 
-  private Regions(Path directory, LabProgram program, Time time) {
+  private Regions(Path directory, LabDashboard program, Time time) {
     this.directory = directory;
     this.program = program;
     this.await = new Await(time);
@@ -51,8 +51,8 @@ public final class Regions {
   }
 
   private static Regions start(Time time) {
-    Path directory = Directories.passable("failover-regions");
-    LabProgram.Options options =
+    Path directory = TempDirectories.passable("failover-regions");
+    LabDashboard.Options options =
         Programs.inLab(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
     List<LabSpec> specs =
         List.of(
@@ -63,16 +63,16 @@ public final class Regions {
             LabSpec.asynchronous("stock", directory.resolve("stock"), HOME, FAR));
     Regions started =
         new Regions(
-            directory, LabProgram.start(options, specs, Programs::withoutCoolDown, time), time);
+            directory, LabDashboard.start(options, specs, Programs::withoutCoolDown, time), time);
     Runtime.getRuntime().addShutdownHook(new Thread(started::end));
     return started;
   }
 
-  public LabProgram program() {
+  public LabDashboard program() {
     return program;
   }
 
-  ProgramClient client() {
+  DashboardClient client() {
     return program.client();
   }
 
@@ -111,6 +111,6 @@ public final class Regions {
 
   private void end() {
     program.close();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

@@ -16,9 +16,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Test;
@@ -37,28 +37,28 @@ import org.tukaani.xz.XZInputStream;
 final class EarlierReleaseIT {
   @Parameter private ReleaseFixture release;
   private Path directory;
-  private Program program;
-  private ProgramClient client;
+  private DashboardServer dashboardServer;
+  private DashboardClient client;
   private JsonNode expected;
 
   @BeforeParameterizedClassInvocation
   void open(ReleaseFixture release) throws IOException {
-    directory = Directories.passable("failover-earlier");
+    directory = TempDirectories.passable("failover-earlier");
     unpack(release.file("data.tar.xz"), directory);
     expected = release.json("expected.json");
-    program =
-        Program.start(
+    dashboardServer =
+        DashboardServer.start(
             Programs.keepingData(
                 directory.resolve("data"), Map.of("FAILOVER_ADMIN_PASSWORD", "compat-admin-7431")),
             new SystemTime());
-    program.awaitReady();
-    client = ProgramClient.of(program);
+    dashboardServer.awaitReady();
+    client = DashboardClient.of(dashboardServer);
   }
 
   @AfterParameterizedClassInvocation
   void end() throws IOException {
-    if (program != null) {
-      program.kill();
+    if (dashboardServer != null) {
+      dashboardServer.kill();
     }
     BinaryCache.deleteTree(directory);
   }
@@ -163,7 +163,7 @@ final class EarlierReleaseIT {
 
   @Test
   void servesEveryPublishedOperation() throws IOException {
-    assertThat(Offered.goneFrom(release.json("openapi.json"), client.get("/openapi?format=JSON")))
+    assertThat(OpenApiDiff.breakingChanges(release.json("openapi.json"), client.get("/openapi?format=JSON")))
         .isEmpty();
   }
 
@@ -195,7 +195,7 @@ final class EarlierReleaseIT {
   }
 
   private int status(String path, String secret) throws IOException, InterruptedException {
-    URI address = program.uri().resolve("/api/v1/" + path);
+    URI address = dashboardServer.uri().resolve("/api/v1/" + path);
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(
               HttpRequest.newBuilder(address).header("Authorization", "Bearer " + secret).build(),

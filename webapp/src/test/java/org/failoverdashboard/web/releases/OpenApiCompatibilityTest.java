@@ -28,7 +28,7 @@ final class OpenApiCompatibilityTest {
   void keepsPathsParametersFieldsAndSchemaNames(ReleaseFixture release) throws IOException {
     JsonNode earlier = release.json("openapi.json");
 
-    assertThat(Offered.goneFrom(earlier, current)).isEmpty();
+    assertThat(OpenApiDiff.breakingChanges(earlier, current)).isEmpty();
     assertThat(earlier.at("/components/schemas").fieldNames())
         .toIterable()
         .isNotEmpty()
@@ -72,7 +72,7 @@ final class OpenApiCompatibilityTest {
             .replace("\"dry_run\"", "\"dry\"")
             .replace("/api/v1/storm-brake\"", "/api/v1/brake\"");
 
-    assertThat(Offered.goneFrom(earlier, JSON.readTree(changed)))
+    assertThat(OpenApiDiff.breakingChanges(earlier, JSON.readTree(changed)))
         .contains("get /api/v1/storm-brake is gone")
         .anyMatch(sentence -> sentence.contains("parameter query dry_run is gone"));
   }

@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.junit.jupiter.api.Test;
@@ -25,12 +25,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class StoredNamesTest {
   @Test
   void snapshotsKeepEveryComponentConstantAndSealedMember() throws IOException {
-    assertKeepsNames(Snapshot.class, "snapshot-names.txt");
+    assertKeepsNames(DecisionSnapshot.class, "snapshot-names.txt");
   }
 
   @Test
   void webSocketMessagesKeepEveryTypeAndField() throws Exception {
-    assertKeepsNames(Class.forName("org.failoverdashboard.web.live.Push"), "websocket-names.txt");
+    assertKeepsNames(Class.forName("org.failoverdashboard.web.live.PushMessage"), "websocket-names.txt");
   }
 
   @ParameterizedTest

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.access.api.TokenKeys;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BrowserSessionsTest {
-  private static final Duration TOO_LATE = TokenKeys.TOKEN_LIFE.plus(TokenKeys.CLOCK_SKEW);
+  private static final Duration TOO_LATE = TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW);
 
   private final ManualTime time = new ManualTime();
   private final OnlyJane people = new OnlyJane();
@@ -37,7 +37,7 @@ class BrowserSessionsTest {
     time.pass(TOO_LATE);
 
     assertThat(asks(browser).orElseThrow().until())
-        .isEqualTo(time.now().minus(TOO_LATE).plus(Sessions.LIFE));
+        .isEqualTo(time.now().minus(TOO_LATE).plus(SessionService.MAX_LIFETIME));
     assertThat(browser.cookie(SessionCookies.ACCESS)).isNotEqualTo(access);
     assertThat(browser.cookie(SessionCookies.REFRESH)).isEqualTo("refresh 2");
     assertThat(sessions.byToken(access)).isEmpty();
@@ -46,7 +46,7 @@ class BrowserSessionsTest {
   @Test
   void aSessionGoesOnUntilItsEndAndNoLonger() {
     for (Duration gone = Duration.ZERO;
-        gone.plus(TOO_LATE).compareTo(Sessions.LIFE) < 0;
+        gone.plus(TOO_LATE).compareTo(SessionService.MAX_LIFETIME) < 0;
         gone = gone.plus(TOO_LATE)) {
       assertThat(asks(browser)).isPresent();
       time.pass(TOO_LATE);
@@ -62,7 +62,7 @@ class BrowserSessionsTest {
     Identity jane = asks(browser).orElseThrow();
 
     HttpServletRequest request = browser.request();
-    RequestIdentity.as(jane, request);
+    RequestIdentity.attach(jane, request);
     sessions.end(request, browser.response());
 
     assertThat(browser.cookie(SessionCookies.ACCESS)).isEmpty();

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 
 /** What all instances counted, as Redis keeps it, or nothing while it is away. */
-final class CountsOfAll implements SharedCounts {
+final class CountsOfAll implements SharedCounters {
   final Map<String, Long> counts = new HashMap<>();
   boolean away;
 
@@ -26,7 +26,7 @@ final class CountsOfAll implements SharedCounts {
   }
 
   @Override
-  public void forget(String key) {
+  public void reset(String key) {
     counts.remove(key);
   }
 }

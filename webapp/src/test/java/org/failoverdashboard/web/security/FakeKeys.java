@@ -8,12 +8,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.access.api.TokenKey;
-import org.failoverdashboard.access.api.TokenKeys;
+import org.failoverdashboard.access.api.TokenSigningKey;
+import org.failoverdashboard.access.api.TokenSigningKeys;
 
 /** Keys that change when a test says so. */
-final class FakeKeys implements TokenKeys {
-  private final List<TokenKey> keys = new ArrayList<>();
+final class FakeKeys implements TokenSigningKeys {
+  private final List<TokenSigningKey> keys = new ArrayList<>();
   private long made;
 
   FakeKeys() {
@@ -23,7 +23,7 @@ final class FakeKeys implements TokenKeys {
   /** Signs from now on; those before count on. */
   void another() {
     made++;
-    keys.add(new TokenKey(new UUID(0, made), pair(), Instant.EPOCH.plusSeconds(made)));
+    keys.add(new TokenSigningKey(new UUID(0, made), pair(), Instant.EPOCH.plusSeconds(made)));
   }
 
   void forgetOldest() {
@@ -32,8 +32,8 @@ final class FakeKeys implements TokenKeys {
 
   /** As no real key does, the newest goes on under its name with another pair. */
   void exchangePair() {
-    TokenKey key = keys.removeLast();
-    keys.add(new TokenKey(key.id(), pair(), key.signsFrom()));
+    TokenSigningKey key = keys.removeLast();
+    keys.add(new TokenSigningKey(key.id(), pair(), key.signsFrom()));
   }
 
   static KeyPair pair() {
@@ -47,12 +47,12 @@ final class FakeKeys implements TokenKeys {
   }
 
   @Override
-  public TokenKey signer() {
+  public TokenSigningKey signer() {
     return keys.getLast();
   }
 
   @Override
-  public List<TokenKey> counting() {
+  public List<TokenSigningKey> accepted() {
     return List.copyOf(keys);
   }
 }

@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Client;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Renewal;
+import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.Session;
-import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.access.api.Sessions.Origin;
-import org.failoverdashboard.access.api.Sessions.ProviderLogout;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.SessionService.OidcSession;
+import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Sessions whose refresh tokens are numbers: each is good once. */
-final class FakeSessions implements Sessions {
+final class FakeSessions implements SessionService {
   private final Map<String, Session> good = new HashMap<>();
   private final Set<UUID> ended = new HashSet<>();
   private final Time time;
@@ -32,20 +32,20 @@ final class FakeSessions implements Sessions {
   }
 
   @Override
-  public Renewal.Renewed begin(Identity person, Client client) {
+  public SessionRenewal.Renewed begin(Identity person, SessionClient client) {
     UUID id = new UUID(0, made);
-    return next(new Session(id, person.name(), person.stamp(), time.now().plus(LIFE)));
+    return next(new Session(id, person.name(), person.stamp(), time.now().plus(MAX_LIFETIME)));
   }
 
   @Override
-  public Renewal.Renewed beginVouched(
-      Identity person, Duration life, @Nullable Origin origin, Client client) {
+  public SessionRenewal.Renewed beginExternal(
+      Identity person, Duration life, @Nullable OidcSession oidcSession, SessionClient client) {
     UUID id = new UUID(0, made);
     return next(new Session(id, person.name(), person.stamp(), time.now().plus(life)));
   }
 
   @Override
-  public List<String> endAsked(ProviderLogout logout) {
+  public List<String> endByProviderLogout(ProviderLogout logout) {
     return List.of();
   }
 
@@ -54,11 +54,11 @@ final class FakeSessions implements Sessions {
     return Optional.empty();
   }
 
-  private Renewal.Renewed next(Session session) {
+  private SessionRenewal.Renewed next(Session session) {
     made++;
     String token = "refresh " + made;
     good.put(token, session);
-    return new Renewal.Renewed(session, token);
+    return new SessionRenewal.Renewed(session, token);
   }
 
   /** How often somebody came to renew one. */
@@ -67,17 +67,17 @@ final class FakeSessions implements Sessions {
   }
 
   @Override
-  public Renewal renew(String refreshToken, Client client) {
+  public SessionRenewal renew(String refreshToken, SessionClient client) {
     asked++;
     if (away) {
-      return new Renewal.Away();
+      return new SessionRenewal.DatabaseUnavailable();
     }
     Session session = good.remove(refreshToken);
-    return session == null ? new Renewal.Refused() : next(session);
+    return session == null ? new SessionRenewal.Refused() : next(session);
   }
 
   @Override
-  public void inUse(Set<UUID> sessions) {}
+  public void markActive(Set<UUID> sessions) {}
 
   @Override
   public void end(UUID session) {
@@ -86,7 +86,7 @@ final class FakeSessions implements Sessions {
   }
 
   @Override
-  public boolean ended(UUID session) {
+  public boolean isRevoked(UUID session) {
     return ended.contains(session);
   }
 }

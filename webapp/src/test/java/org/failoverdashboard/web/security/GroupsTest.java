@@ -3,18 +3,18 @@ package org.failoverdashboard.web.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.access.api.Grant;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.web.security.Tokens.Groups;
+import org.failoverdashboard.web.security.AccessTokens.Groups;
 import org.junit.jupiter.api.Test;
 
 class GroupsTest {
-  private static final List<Grant> GRANTS =
+  private static final List<RoleGrant> GRANTS =
       List.of(
-          new Grant(Role.OPERATOR, "orders"),
-          Grant.everywhere(Role.VIEWER),
-          new Grant(Role.OPERATOR, "catalog"));
+          new RoleGrant(Role.OPERATOR, "orders"),
+          RoleGrant.everywhere(Role.VIEWER),
+          new RoleGrant(Role.OPERATOR, "catalog"));
 
   @Test
   void whatCountsEverywhereIsToldFirst() {

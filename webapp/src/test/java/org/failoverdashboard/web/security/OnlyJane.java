@@ -2,11 +2,11 @@ package org.failoverdashboard.web.security;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.Identities;
+import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
 
 /** Everybody there is. */
-class OnlyJane implements Identities {
+class OnlyJane implements IdentityResolver {
   static final Identity JANE = Identity.person("jane", List.of(), false, 7);
 
   /** Another one ends all her sessions. */
@@ -23,7 +23,7 @@ class OnlyJane implements Identities {
   }
 
   @Override
-  public boolean expired(Identity who) {
+  public boolean isPasswordExpired(Identity who) {
     return false;
   }
 
@@ -38,10 +38,10 @@ class OnlyJane implements Identities {
   }
 
   @Override
-  public Optional<Identity> still(Identity who) {
+  public Optional<Identity> revalidate(Identity who) {
     return current(who.name(), who.stamp());
   }
 
   @Override
-  public void signedIn(String name) {}
+  public void recordSignIn(String name) {}
 }

@@ -9,18 +9,18 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.Grant;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.web.access.LiveSessions;
+import org.failoverdashboard.web.access.WebSocketAuthorizer;
 import org.junit.jupiter.api.Test;
 
 /** How many WebSockets one person may have open. */
 class OpenWebSocketsTest {
   private static final Identity VIEWER =
-      Identity.person("jane", List.of(Grant.everywhere(Role.VIEWER)), false, 0);
+      Identity.person("jane", List.of(RoleGrant.everywhere(Role.VIEWER)), false, 0);
 
-  private final LiveSessions sessions = new LiveSessions(new StillHere(), 2);
+  private final WebSocketAuthorizer sessions = new WebSocketAuthorizer(new StillHere(), 2);
   private final List<CloseReason> closed = new ArrayList<>();
 
   @Test
@@ -34,21 +34,21 @@ class OpenWebSocketsTest {
         .extracting(CloseReason::getCloseCode)
         .containsExactly(CloseCodes.TRY_AGAIN_LATER);
 
-    sessions.left(first);
-    sessions.left(first);
+    sessions.remove(first);
+    sessions.remove(first);
     assertThat(sessions.admit(session("fourth"))).isPresent();
     assertThat(sessions.admit(session("fifth"))).isEmpty();
   }
 
   private static final class StillHere extends OnlyJane {
     @Override
-    public Optional<Identity> still(Identity who) {
+    public Optional<Identity> revalidate(Identity who) {
       return Optional.of(who);
     }
   }
 
   private Session session(String id) {
-    var principal = RequestIdentity.as(VIEWER, new Exchange().request());
+    var principal = RequestIdentity.attach(VIEWER, new Exchange().request());
     return (Session)
         Proxy.newProxyInstance(
             OpenWebSocketsTest.class.getClassLoader(),

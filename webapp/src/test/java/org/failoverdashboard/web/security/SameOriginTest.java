@@ -6,7 +6,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Objects;
-import org.failoverdashboard.web.security.Access.SameOrigin;
+import org.failoverdashboard.web.security.DashboardAuthenticationMechanism.SameOrigin;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

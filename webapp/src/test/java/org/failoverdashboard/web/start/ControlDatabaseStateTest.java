@@ -56,8 +56,8 @@ final class ControlDatabaseStateTest {
     state.ready();
     said.clear();
 
-    state.silent("no answer");
-    state.silent("connection refused");
+    state.reportUnavailable("no answer");
+    state.reportUnavailable("connection refused");
 
     assertThat(said).containsExactly("WARNING no answer");
   }

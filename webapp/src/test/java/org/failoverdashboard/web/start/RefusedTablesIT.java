@@ -15,8 +15,8 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
@@ -35,7 +35,7 @@ final class RefusedTablesIT {
 
   @BeforeEach
   void makeDirectory() {
-    directory = Directories.passable("failover-refused");
+    directory = TempDirectories.passable("failover-refused");
   }
 
   @AfterEach
@@ -52,14 +52,14 @@ final class RefusedTablesIT {
       server.start();
       execute(server, "create role failover login password 'secret'", "create database failover");
 
-      try (Program program = start(port)) {
-        program.awaitUsable();
-        assertThat(program.liberty().refused())
+      try (DashboardServer dashboardServer = start(port)) {
+        dashboardServer.awaitUsable();
+        assertThat(dashboardServer.liberty().controlDatabaseError())
             .contains("permission denied for schema public", "FAILOVER_DB_OWNER_USER");
-        assertThat(program.liberty().isReady()).isFalse();
+        assertThat(dashboardServer.liberty().isReady()).isFalse();
 
         execute(server, "alter database failover owner to failover");
-        program.awaitReady();
+        dashboardServer.awaitReady();
       }
     }
   }
@@ -85,23 +85,23 @@ final class RefusedTablesIT {
         backup.setAutoCommit(false);
         backup.createStatement().execute("select from region_move");
 
-        try (Program program = start(port)) {
-          while (!Files.readString(program.liberty().log())
+        try (DashboardServer dashboardServer = start(port)) {
+          while (!Files.readString(dashboardServer.liberty().log())
               .contains("The control database's tables are in use")) {
             time.sleep(Duration.ofMillis(100));
           }
-          assertThat(program.liberty().refused()).isEmpty();
-          assertThat(program.liberty().log()).content().doesNotContain("rolled back");
+          assertThat(dashboardServer.liberty().controlDatabaseError()).isEmpty();
+          assertThat(dashboardServer.liberty().log()).content().doesNotContain("rolled back");
 
           backup.rollback();
-          program.awaitReady();
+          dashboardServer.awaitReady();
         }
       }
     }
   }
 
-  private Program start(int database) {
-    return Program.start(
+  private DashboardServer start(int database) {
+    return DashboardServer.start(
         Programs.fresh(
             directory.resolve("data"),
             Map.of(

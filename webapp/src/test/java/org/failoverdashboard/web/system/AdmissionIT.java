@@ -25,7 +25,7 @@ final class AdmissionIT extends UnchangedInventory {
         node("localhost", node.address().port(), wrong),
         "password",
         "password authentication failed");
-    try (OldServer old = new OldServer()) {
+    try (FakePostgres12 old = new FakePostgres12()) {
       assertRefused(node("127.0.0.1", old.port(), observer), "host", "PostgreSQL 12.22");
     }
   }
@@ -44,7 +44,7 @@ final class AdmissionIT extends UnchangedInventory {
 
   private void assertRefused(String json, String field, String reason)
       throws IOException, InterruptedException {
-    Rest.Answer refused = rest.post("/clusters/orders/nodes", JSON, json);
+    AdminRestClient.Answer refused = adminRestClient.post("/clusters/orders/nodes", JSON, json);
     assertThat(refused.status()).as(refused.text()).isEqualTo(400);
     assertThat(refused.reason(field)).as(refused.text()).contains(reason);
   }
@@ -73,7 +73,7 @@ final class AdmissionIT extends UnchangedInventory {
         """
             .formatted(
                 standby.server().port(), observer.user(), observer.password(), observer.database());
-    JsonNode found = rest.post("/clusters/discover", JSON, form).json();
+    JsonNode found = adminRestClient.post("/clusters/discover", JSON, form).json();
     assertThat(found.path("created").asBoolean()).isFalse();
     assertThat(found.toString()).doesNotContain(observer.password());
     Optional<JsonNode> main =
@@ -92,21 +92,21 @@ final class AdmissionIT extends UnchangedInventory {
 
   @Test
   void whatServersNeedFirstIsMadeForThem() throws IOException, InterruptedException {
-    JsonNode admission = rest.get("/admission?host=127.0.0.1&user=watcher").json();
+    JsonNode admission = adminRestClient.get("/admission?host=127.0.0.1&user=watcher").json();
 
     assertThat(admission.path("hba").asText()).contains("watcher  127.0.0.1/32");
     assertThat(admission.path("sql").asText()).contains("GRANT failover_act TO watcher;");
-    assertThat(rest.get("/admission?host=no%20host").status()).isEqualTo(400);
-    assertThat(rest.get("/admission?port=abc").status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/admission?host=no%20host").status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/admission?port=abc").status()).isEqualTo(400);
   }
 
   @Test
   void whatTheProgramMayDoOnAServerIsAskedOfTheServer() throws IOException, InterruptedException {
-    JsonNode rights = rest.get("/clusters/orders/nodes/orders-us-east-1/rights").json();
+    JsonNode rights = adminRestClient.get("/clusters/orders/nodes/orders-us-east-1/rights").json();
 
     assertThat(rights.path("items").findValuesAsText("right"))
         .contains("watch", "promote", "set-primary-conninfo", "keep-slots");
     assertThat(rights.path("items").findValuesAsText("given")).containsOnly("true");
-    assertThat(rest.get("/clusters/orders/nodes/nobody/rights").status()).isEqualTo(404);
+    assertThat(adminRestClient.get("/clusters/orders/nodes/nobody/rights").status()).isEqualTo(404);
   }
 }

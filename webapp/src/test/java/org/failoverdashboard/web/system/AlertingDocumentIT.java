@@ -21,39 +21,39 @@ final class AlertingDocumentIT {
         routes: [{matching: {kinds: [%s]}, channels: [document], repeat_minutes: 60}]
       """;
 
-  private final Rest rest = new Rest(RunningSystem.get().program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(RunningSystem.get().program().program());
 
   @AfterEach
   void forget() throws IOException, InterruptedException {
-    rest.put("/alerting/routes", "0", "[]");
-    rest.delete(CHANNEL, "0");
-    rest.delete("/regions/nowhere", rest.get("/regions/nowhere").header("ETag"));
+    adminRestClient.put("/alerting/routes", "0", "[]");
+    adminRestClient.delete(CHANNEL, "0");
+    adminRestClient.delete("/regions/nowhere", adminRestClient.get("/regions/nowhere").header("ETag"));
   }
 
   @Test
   void isTakenWithTheInventoryOrNotAtAll() throws IOException, InterruptedException {
-    Rest.Answer wrong = rest.post(IMPORT, YAML, DOCUMENT.formatted("lagg"));
+    AdminRestClient.Answer wrong = adminRestClient.post(IMPORT, YAML, DOCUMENT.formatted("lagg"));
     assertThat(wrong.reason("alerting.routes[0].matching.kinds"))
         .startsWith("lagg is not an alert kind");
-    assertThat(rest.get("/regions/nowhere").status()).isEqualTo(404);
-    assertThat(rest.get("/alerting/channels").text()).doesNotContain("document");
+    assertThat(adminRestClient.get("/regions/nowhere").status()).isEqualTo(404);
+    assertThat(adminRestClient.get("/alerting/channels").text()).doesNotContain("document");
 
     String document = DOCUMENT.formatted("lag");
-    assertThat(actions(rest.post(IMPORT, YAML, document))).containsOnly("created", "changed");
-    assertThat(actions(rest.post(IMPORT, YAML, document))).containsOnly("unchanged");
-    assertThat(rest.get("/alerting/routes").json().at("/items/0/channels/0").asText())
+    assertThat(actions(adminRestClient.post(IMPORT, YAML, document))).containsOnly("created", "changed");
+    assertThat(actions(adminRestClient.post(IMPORT, YAML, document))).containsOnly("unchanged");
+    assertThat(adminRestClient.get("/alerting/routes").json().at("/items/0/channels/0").asText())
         .isEqualTo("document");
 
-    String exported = rest.get("/inventory?alerting=true").text();
+    String exported = adminRestClient.get("/inventory?alerting=true").text();
     assertThat(exported).contains("name: document", "repeat_minutes: 60");
-    assertThat(rest.get("/inventory").text())
+    assertThat(adminRestClient.get("/inventory").text())
         .as("goes into another installation, which has no such channel")
         .doesNotContain("alerting");
     assertThat(exported).doesNotContain("secret-path");
-    assertThat(actions(rest.post(IMPORT, YAML, exported))).containsOnly("unchanged");
+    assertThat(actions(adminRestClient.post(IMPORT, YAML, exported))).containsOnly("unchanged");
   }
 
-  private static List<String> actions(Rest.Answer answer) throws IOException {
+  private static List<String> actions(AdminRestClient.Answer answer) throws IOException {
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return answer.json().path("changes").findValues("action").stream()
         .map(JsonNode::asText)

@@ -33,7 +33,7 @@ final class AlertsIT {
 
   private final RunningSystem system = RunningSystem.get();
   private final Await await = new Await(system.time());
-  private final Rest rest = new Rest(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
 
   @BeforeEach
   @AfterEach
@@ -43,12 +43,12 @@ final class AlertsIT {
 
   @Test
   void aLostPrimary() throws IOException, InterruptedException {
-    try (Hearers hearers = hearers("orders", "failover")) {
+    try (NotificationReceivers notificationReceivers = hearers("orders", "failover")) {
       system.orders().primary().orElseThrow().server().killHost();
 
-      awaitMessages(hearers, 1);
+      awaitMessages(notificationReceivers, 1);
       system.program().awaitHealthy();
-      assertHeardOnce(hearers, "took over from");
+      assertHeardOnce(notificationReceivers, "took over from");
     }
   }
 
@@ -58,16 +58,16 @@ final class AlertsIT {
     LabNode primary = orders.primary().orElseThrow();
     LabNode standby =
         orders.nodes().stream().filter(node -> !node.equals(primary)).findFirst().orElseThrow();
-    try (Hearers hearers = hearers("orders", "lag")) {
+    try (NotificationReceivers notificationReceivers = hearers("orders", "lag")) {
       SqlClient.on(standby).execute("select pg_wal_replay_pause()");
       SqlClient.on(primary)
           .execute(
               "select pg_logical_emit_message(false, 'test', repeat('x', 1000000))"
                   + " from generate_series(1, 60)");
 
-      awaitMessages(hearers, 1);
+      awaitMessages(notificationReceivers, 1);
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
-      assertHeardOnce(hearers, "The standby " + standby.name() + " is ");
+      assertHeardOnce(notificationReceivers, "The standby " + standby.name() + " is ");
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
@@ -76,16 +76,16 @@ final class AlertsIT {
   @Test
   void aSlowPrimary() throws IOException, InterruptedException {
     LabNode primary = system.catalog().primary().orElseThrow();
-    try (Hearers hearers = hearers("catalog", "slow")) {
+    try (NotificationReceivers notificationReceivers = hearers("catalog", "slow")) {
       // Step by step: whoever takes a second all at once gives no answer, and is told as that.
       for (int oneWay : new int[] {80, 220, 600}) {
         primary.clientProxy().fault(LinkFault.delayed(Duration.ofMillis(oneWay)));
         system.time().sleep(Duration.ofSeconds(4));
       }
 
-      awaitMessages(hearers, 1);
+      awaitMessages(notificationReceivers, 1);
       primary.clientProxy().heal();
-      assertHeardOnce(hearers, "to respond");
+      assertHeardOnce(notificationReceivers, "to respond");
     } finally {
       primary.clientProxy().heal();
     }
@@ -97,10 +97,10 @@ final class AlertsIT {
     List<Duration> took = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       system.program().awaitHealthy();
-      try (Hearers hearers = hearers("orders", "primary-lost\", \"failover")) {
+      try (NotificationReceivers notificationReceivers = hearers("orders", "primary-lost\", \"failover")) {
         system.orders().primary().orElseThrow().server().killHost();
-        await.until("a message", () -> !hearers.toWebhook().isEmpty());
-        took.add(Duration.between(confirmed(), hearers.toWebhook().getFirst().at()));
+        await.until("a message", () -> !notificationReceivers.toWebhook().isEmpty());
+        took.add(Duration.between(confirmed(), notificationReceivers.toWebhook().getFirst().at()));
       }
     }
 
@@ -111,7 +111,7 @@ final class AlertsIT {
 
   /** When the last loss of a primary was proved. */
   private Instant confirmed() throws IOException, InterruptedException {
-    JsonNode last = rest.get("/incidents?limit=1").json().at("/items/0/phases");
+    JsonNode last = adminRestClient.get("/incidents?limit=1").json().at("/items/0/phases");
     return last.valueStream()
         .filter(phase -> phase.path("phase").asText().equals("CONFIRMED"))
         .map(phase -> Instant.parse(phase.path("at").asText()))
@@ -119,23 +119,23 @@ final class AlertsIT {
         .orElseThrow();
   }
 
-  private Hearers hearers(String cluster, String kind) throws IOException, InterruptedException {
-    return new Hearers(
-        rest,
+  private NotificationReceivers hearers(String cluster, String kind) throws IOException, InterruptedException {
+    return new NotificationReceivers(
+        adminRestClient,
         system.directory("hearers"),
         "{\"clusters\": [\"%s\"], \"kinds\": [\"%s\"]}".formatted(cluster, kind));
   }
 
-  private void awaitMessages(Hearers hearers, int each) {
+  private void awaitMessages(NotificationReceivers notificationReceivers, int each) {
     await.until(
         each + " messages everywhere",
         LIMIT,
-        () -> hearers.heard().values().stream().allMatch(all -> all.size() >= each));
+        () -> notificationReceivers.heard().values().stream().allMatch(all -> all.size() >= each));
   }
 
-  private void assertHeardOnce(Hearers hearers, String words) {
-    awaitMessages(hearers, 2);
-    assertThat(hearers.heard())
+  private void assertHeardOnce(NotificationReceivers notificationReceivers, String words) {
+    awaitMessages(notificationReceivers, 2);
+    assertThat(notificationReceivers.heard())
         .allSatisfy((channel, headlines) ->
             assertThat(headlines)
                 .as(channel)

@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.ProgramSecrets;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +53,7 @@ class AppendOnlyProgramIT {
   private Connection connect() throws SQLException {
     PostgresServer database = Objects.requireNonNull(system.program().program().database());
     Path directory = Objects.requireNonNull(system.directory("rights").getParent());
-    String password = ProgramSecrets.in(directory).passwordOf("failover");
+    String password = InstallationSecrets.in(directory).passwordOf("failover");
     return database.connect("failover", "failover", password);
   }
 }

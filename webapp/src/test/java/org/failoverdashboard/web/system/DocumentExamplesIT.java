@@ -25,8 +25,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.web.system.Rest.Answer;
-import org.failoverdashboard.web.table.ServerTable;
+import org.failoverdashboard.web.system.AdminRestClient.Answer;
+import org.failoverdashboard.web.table.CsvServerList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ final class DocumentExamplesIT {
       Pattern.compile("`(GET|POST|PUT|DELETE) (/api/v1/[^`?]*)(?:\\?([^`]*))?`");
 
   private final RunningSystem system = RunningSystem.get();
-  private final Rest rest = new Rest(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
   private final Path directory = system.directory("examples");
 
   @Test
@@ -60,7 +60,7 @@ final class DocumentExamplesIT {
         directory.resolve(".curlrc"), "silent\nshow-error\nwrite-out = \"\\n%{http_code}\"\n");
     Files.writeString(directory.resolve("inventory.yaml"), system.outsideTheLab());
     for (String channel : List.of("pager", "chat", "lead")) {
-      rest.put("/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(outside()));
+      adminRestClient.put("/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(outside()));
     }
     List<String> refused = new ArrayList<>();
     long calls = 0;
@@ -86,7 +86,7 @@ final class DocumentExamplesIT {
             String order = "/operations/" + answered;
             system.await(
                 "the end of the switchover",
-                () -> Optional.of(rest.get(order).text()).filter(it -> it.contains("COMPLETED")));
+                () -> Optional.of(adminRestClient.get(order).text()).filter(it -> it.contains("COMPLETED")));
             system.program().awaitHealthy();
           }
         }
@@ -109,13 +109,13 @@ final class DocumentExamplesIT {
           switch (block.group(1)) {
             case "yaml" -> "application/yaml";
             case "json" -> "application/json";
-            default -> ServerTable.isOne(text) ? "text/csv" : "";
+            default -> CsvServerList.isServerList(text) ? "text/csv" : "";
           };
       if (!type.isEmpty()) {
         Answer answer =
             type.endsWith("json")
-                ? rest.post("/clusters/discover", type, inTheLab(text))
-                : rest.post("/inventory/import?dry_run=true", type, known(text));
+                ? adminRestClient.post("/clusters/discover", type, inTheLab(text))
+                : adminRestClient.post("/inventory/import?dry_run=true", type, known(text));
         assertThat(answer.status()).as(text + answer.text()).isEqualTo(200);
         taken.add(type);
       }
@@ -187,15 +187,15 @@ final class DocumentExamplesIT {
   @AfterEach
   void leaveNothing() throws Exception {
     for (String channel : List.of("pager", "chat", "lead", "on-call")) {
-      rest.delete("/alerting/channels/" + channel, "0");
+      adminRestClient.delete("/alerting/channels/" + channel, "0");
     }
-    rest.put("/alerting/routes", "0", "[]");
+    adminRestClient.put("/alerting/routes", "0", "[]");
     String why = "{\"reason\": \"the example is over\", \"on\": false}";
     for (LabNode node : system.orders().nodes()) {
       String maintenance = "/clusters/orders/nodes/" + node.name() + "/maintenance";
-      rest.post(maintenance, "application/json", why);
+      adminRestClient.post(maintenance, "application/json", why);
     }
-    rest.post("/clusters/orders/resume", "application/json", "{\"reason\": \"it is over\"}");
+    adminRestClient.post("/clusters/orders/resume", "application/json", "{\"reason\": \"it is over\"}");
     system.program().awaitHealthy();
   }
 
@@ -235,7 +235,7 @@ final class DocumentExamplesIT {
 
   @Test
   void everyResourceThatIsNamedIsThere() throws Exception {
-    JsonNode paths = JSON.readTree(rest.page("/openapi/openapi.json").text()).path("paths");
+    JsonNode paths = JSON.readTree(adminRestClient.page("/openapi/openapi.json").text()).path("paths");
     List<String> unknown = new ArrayList<>();
     int named = 0;
     for (Path page : pages()) {

@@ -26,7 +26,7 @@ final class InventoryIT extends UnchangedInventory {
   @Test
   void exportedAndImportedAgainNothingChanges() throws IOException, InterruptedException {
     JsonNode changes =
-        rest.post("/inventory/import?prune=true", YAML, before).json().path("changes");
+        adminRestClient.post("/inventory/import?prune=true", YAML, before).json().path("changes");
     assertThat(changes).isNotEmpty();
     assertThat(changes.findValuesAsText("action")).containsOnly("unchanged");
   }
@@ -35,39 +35,39 @@ final class InventoryIT extends UnchangedInventory {
   void noAnswerHoldsAPassword() throws IOException, InterruptedException {
     String password = system.orders().observer().password();
     assertThat(before).doesNotContain(password);
-    assertThat(rest.get("/clusters").text()).doesNotContain(password);
-    assertThat(rest.get("/events?limit=200").text()).doesNotContain(password);
+    assertThat(adminRestClient.get("/clusters").text()).doesNotContain(password);
+    assertThat(adminRestClient.get("/events?limit=200").text()).doesNotContain(password);
   }
 
   @Test
   void aRegionIsCreatedChangedAndDeletedByWhoeverSawItsVersion()
       throws IOException, InterruptedException {
-    Rest.Answer created = rest.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}");
+    AdminRestClient.Answer created = adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}");
     assertThat(created.status()).isEqualTo(201);
     assertThat(created.header("Location")).endsWith("/api/v1/regions/here");
     String first = created.header("ETag");
 
-    assertThat(rest.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}").status())
+    assertThat(adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}").status())
         .isEqualTo(409);
-    assertThat(rest.send(rest.to("/regions/here").DELETE()).status()).isEqualTo(428);
-    Rest.Answer changed =
-        rest.put("/regions/here", first, "{" + PLACE + ",\"failure_domain\":\"x\"}");
+    assertThat(adminRestClient.send(adminRestClient.to("/regions/here").DELETE()).status()).isEqualTo(428);
+    AdminRestClient.Answer changed =
+        adminRestClient.put("/regions/here", first, "{" + PLACE + ",\"failure_domain\":\"x\"}");
     assertThat(changed.status()).isEqualTo(200);
     assertThat(changed.header("ETag")).isNotEqualTo(first);
-    assertThat(rest.put("/regions/here", first, "{" + PLACE + "}").status()).isEqualTo(412);
-    assertThat(rest.delete("/regions/here", first).status()).isEqualTo(412);
-    assertThat(rest.delete("/regions/here", changed.header("ETag")).status()).isEqualTo(204);
-    assertThat(rest.get("/regions/here").status()).isEqualTo(404);
-    assertThat(rest.get("/events?stream=region:here").json().path("items").findValuesAsText("type"))
+    assertThat(adminRestClient.put("/regions/here", first, "{" + PLACE + "}").status()).isEqualTo(412);
+    assertThat(adminRestClient.delete("/regions/here", first).status()).isEqualTo(412);
+    assertThat(adminRestClient.delete("/regions/here", changed.header("ETag")).status()).isEqualTo(204);
+    assertThat(adminRestClient.get("/regions/here").status()).isEqualTo(404);
+    assertThat(adminRestClient.get("/events?stream=region:here").json().path("items").findValuesAsText("type"))
         .contains("inventory.region_created", "inventory.region_deleted");
   }
 
   @Test
   void whatOneRequestDidIsFoundByItsId() throws IOException, InterruptedException {
     String id = "0199aaaa-bbbb-7ccc-8ddd-eeeeffff0001";
-    Rest.Answer created =
-        rest.send(
-            rest.to("/inventory/import")
+    AdminRestClient.Answer created =
+        adminRestClient.send(
+            adminRestClient.to("/inventory/import")
                 .header("Content-Type", JSON)
                 .header("X-Request-Id", id)
                 .POST(
@@ -77,54 +77,54 @@ final class InventoryIT extends UnchangedInventory {
                         """
                             .formatted(PLACE, PLACE))));
     String other =
-        rest.delete("/regions/here", rest.get("/regions/here").header("ETag"))
+        adminRestClient.delete("/regions/here", adminRestClient.get("/regions/here").header("ETag"))
             .header("X-Request-Id");
-    rest.delete("/regions/there", rest.get("/regions/there").header("ETag"));
+    adminRestClient.delete("/regions/there", adminRestClient.get("/regions/there").header("ETag"));
 
     assertThat(created.header("X-Request-Id")).isEqualTo(id);
-    assertThat(rest.get("/events?correlation=" + id).json().findValuesAsText("stream"))
+    assertThat(adminRestClient.get("/events?correlation=" + id).json().findValuesAsText("stream"))
         .containsExactly("region:there", "region:here");
-    assertThat(rest.get("/events?correlation=" + other).json().findValuesAsText("type"))
+    assertThat(adminRestClient.get("/events?correlation=" + other).json().findValuesAsText("type"))
         .containsExactly("inventory.region_deleted");
-    assertThat(rest.get("/events?correlation=7").reason("correlation")).contains("the id of");
+    assertThat(adminRestClient.get("/events?correlation=7").reason("correlation")).contains("the id of");
   }
 
   @Test
   void tagsOfARegionAreGivenReadChangedAndTold() throws IOException, InterruptedException {
     String path = "/regions/here";
-    Rest.Answer created =
-        rest.post(
+    AdminRestClient.Answer created =
+        adminRestClient.post(
             "/regions", JSON, "{\"code\":\"here\",\"tags\":[\"tier-1\",\"emea\"]," + PLACE + "}");
     assertThat(created.status()).isEqualTo(201);
-    assertThat(rest.get(path).json().path("tags"))
+    assertThat(adminRestClient.get(path).json().path("tags"))
         .map(JsonNode::asText)
         .containsExactly("emea", "tier-1");
 
     String version = created.header("ETag");
-    Rest.Answer refused = rest.put(path, version, "{\"tags\":[\"emea\",\"Tier 1\"]," + PLACE + "}");
+    AdminRestClient.Answer refused = adminRestClient.put(path, version, "{\"tags\":[\"emea\",\"Tier 1\"]," + PLACE + "}");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.reason("tags[1]")).contains("lower-case");
-    Rest.Answer untagged = rest.put(path, version, "{" + PLACE + "}");
+    AdminRestClient.Answer untagged = adminRestClient.put(path, version, "{" + PLACE + "}");
     assertThat(untagged.json().path("tags")).isEmpty();
     JsonNode change =
         new ObjectMapper()
             .readTree("{\"field\":\"tags\",\"from\":[\"emea\",\"tier-1\"],\"to\":[]}");
-    assertThat(rest.get("/events?stream=region:here").json().findValues("changes"))
+    assertThat(adminRestClient.get("/events?stream=region:here").json().findValues("changes"))
         .anySatisfy(changes -> assertThat(changes).contains(change));
-    assertThat(rest.delete(path, untagged.header("ETag")).status()).isEqualTo(204);
+    assertThat(adminRestClient.delete(path, untagged.header("ETag")).status()).isEqualTo(204);
   }
 
   @Test
   void tagsOfAClusterAreSeenAtOnceAndAsOfBefore() throws IOException, InterruptedException {
     awaitTags("team:shop", "tier-2");
-    ObjectNode cluster = (ObjectNode) rest.get("/clusters/catalog").json();
+    ObjectNode cluster = (ObjectNode) adminRestClient.get("/clusters/catalog").json();
     String old = time.now().toString();
     retag(cluster, "black-friday");
     try {
       awaitTags("black-friday");
-      Rest.Answer policy = rest.get("/clusters/catalog/policy");
+      AdminRestClient.Answer policy = adminRestClient.get("/clusters/catalog/policy");
       assertThat(
-              rest.put("/clusters/catalog/policy", policy.header("ETag"), policy.text()).status())
+              adminRestClient.put("/clusters/catalog/policy", policy.header("ETag"), policy.text()).status())
           .isEqualTo(200);
       assertThat(tags("/clusters/catalog")).containsExactly("black-friday");
       system.until(
@@ -142,7 +142,7 @@ final class InventoryIT extends UnchangedInventory {
     ArrayNode named = cluster.putArray("tags");
     List.of(tags).forEach(named::add);
     String document = "{\"clusters\":[" + cluster + "]}";
-    assertThat(rest.post("/inventory/import", JSON, document).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/inventory/import", JSON, document).status()).isEqualTo(200);
   }
 
   private void awaitTags(String... tags) {
@@ -165,21 +165,21 @@ final class InventoryIT extends UnchangedInventory {
   @Test
   void aNodeThatWasReadIsPutIntoARegionOfACloud() throws IOException, InterruptedException {
     String path = "/clusters/orders/nodes/orders-us-east-1";
-    Rest.Answer node = rest.get(path);
+    AdminRestClient.Answer node = adminRestClient.get(path);
     String moved = node.text().replace("\"region\":\"us-east-1\"", "\"region\":\"af-south-1\"");
 
-    Rest.Answer there = rest.put(path, node.header("ETag"), moved);
+    AdminRestClient.Answer there = adminRestClient.put(path, node.header("ETag"), moved);
 
     assertThat(there.json().path("region").asText()).isEqualTo("af-south-1");
-    assertThat(rest.put(path, there.header("ETag"), node.text()).status()).isEqualTo(200);
+    assertThat(adminRestClient.put(path, there.header("ETag"), node.text()).status()).isEqualTo(200);
     String region = "/regions/af-south-1";
-    assertThat(rest.delete(region, rest.get(region).header("ETag")).status()).isEqualTo(204);
+    assertThat(adminRestClient.delete(region, adminRestClient.get(region).header("ETag")).status()).isEqualTo(204);
   }
 
   @Test
   void aRegionInUseStays() throws IOException, InterruptedException {
-    String version = rest.get("/regions/eu-central-1").header("ETag");
-    Rest.Answer refused = rest.delete("/regions/eu-central-1", version);
+    String version = adminRestClient.get("/regions/eu-central-1").header("ETag");
+    AdminRestClient.Answer refused = adminRestClient.delete("/regions/eu-central-1", version);
     assertThat(refused.status()).isEqualTo(409);
     assertThat(refused.json().path("detail").asText()).contains("used by node");
   }
@@ -197,7 +197,7 @@ final class InventoryIT extends UnchangedInventory {
               - {name: a, region: half-1, role: primary, host: a, user: u, password: p}
               - {name: b, region: mars, role: primary, host: b, user: u, password: p}
         """;
-    Rest.Answer refused = rest.post("/inventory/import", YAML, half);
+    AdminRestClient.Answer refused = adminRestClient.post("/inventory/import", YAML, half);
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.header("Content-Type")).startsWith("application/problem+json");
     assertThat(refused.reason("clusters[0].policy.lag_warning_ms")).contains("not be negative");
@@ -206,8 +206,8 @@ final class InventoryIT extends UnchangedInventory {
 
   @Test
   void anUnknownKeyIsNamedWithItsLine() throws IOException, InterruptedException {
-    Rest.Answer refused =
-        rest.post(
+    AdminRestClient.Answer refused =
+        adminRestClient.post(
             "/inventory/import", YAML, "regions: []\nclusters:\n  - {name: a, colour: red}\n");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.reason("clusters[0].colour")).startsWith("(line 3").contains("not known");
@@ -215,8 +215,8 @@ final class InventoryIT extends UnchangedInventory {
 
   @Test
   void aDryRunTellsAndDoesNothing() throws IOException, InterruptedException {
-    Rest.Answer told =
-        rest.post(
+    AdminRestClient.Answer told =
+        adminRestClient.post(
             "/inventory/import?dry_run=true",
             YAML,
             "regions: [{code: dry, latitude: 1, longitude: 1}]");
@@ -229,8 +229,8 @@ final class InventoryIT extends UnchangedInventory {
       throws IOException, InterruptedException {
     String wet = "regions: [{code: wet, latitude: 1, longitude: 1}]";
 
-    assertThat(rest.post("/inventory/import?" + query, YAML, wet).status()).isEqualTo(400);
-    assertThat(rest.get("/regions/wet").status()).isEqualTo(404);
+    assertThat(adminRestClient.post("/inventory/import?" + query, YAML, wet).status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/regions/wet").status()).isEqualTo(404);
   }
 
   @Test
@@ -241,34 +241,34 @@ final class InventoryIT extends UnchangedInventory {
         Server;Cluster;IP;User;Password
         ledger-1;Ledger;192.0.2.7;failover;secret
         """;
-    Rest.Answer answer =
-        rest.post(
+    AdminRestClient.Answer answer =
+        adminRestClient.post(
             "/inventory/import?dry_run=true", "text/csv", "\uFEFF" + list.replace("\n", "\r\n"));
 
     assertThat(answer.status()).as(answer.response().body()).isEqualTo(400);
     assertThat(answer.response().body()).contains("\"region\"", "(line 3) is missing");
     String placed = list.replace("Password\n", "Password;Site\n").replace("secret", "secret;fsn1");
-    answer = rest.post("/inventory/import?dry_run=true", "text/csv", placed);
+    answer = adminRestClient.post("/inventory/import?dry_run=true", "text/csv", placed);
     assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
     assertThat(answer.response().body())
         .contains("ledger/ledger-1", "Falkenstein")
         .doesNotContain("secret");
-    assertThat(rest.get("/clusters/ledger").status()).isEqualTo(404);
+    assertThat(adminRestClient.get("/clusters/ledger").status()).isEqualTo(404);
   }
 
   @Test
   void whatIsNotOfferedIsAProblemToo() throws IOException, InterruptedException {
-    assertThat(rest.get("/nothing").header("Content-Type")).startsWith("application/problem+json");
-    Rest.Answer other = rest.post("/regions", "text/plain", "x");
+    assertThat(adminRestClient.get("/nothing").header("Content-Type")).startsWith("application/problem+json");
+    AdminRestClient.Answer other = adminRestClient.post("/regions", "text/plain", "x");
     assertThat(other.status()).isEqualTo(415);
     assertThat(other.json().path("detail").asText())
         .contains("application/json", "application/yaml", "text/csv");
-    assertThat(rest.get("/events?cursor=999999999999").status()).isEqualTo(400);
-    assertThat(rest.get("/audit?cursor=9999999999999999-1").status()).isEqualTo(400);
-    assertThat(rest.send(rest.to("/regions").DELETE()).status()).isEqualTo(405);
-    assertThat(rest.post("/regions", JSON, "{").status()).isEqualTo(400);
-    assertThat(rest.post("/regions", JSON, "").status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/events?cursor=999999999999").status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/audit?cursor=9999999999999999-1").status()).isEqualTo(400);
+    assertThat(adminRestClient.send(adminRestClient.to("/regions").DELETE()).status()).isEqualTo(405);
+    assertThat(adminRestClient.post("/regions", JSON, "{").status()).isEqualTo(400);
+    assertThat(adminRestClient.post("/regions", JSON, "").status()).isEqualTo(400);
     String large = "#".repeat((1 << 20) + 1);
-    assertThat(rest.post("/inventory/import", YAML, large).status()).isEqualTo(413);
+    assertThat(adminRestClient.post("/inventory/import", YAML, large).status()).isEqualTo(413);
   }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.lab.ProgramClient.Answer;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,7 @@ final class LabDrillIT {
   private static final String DRILL = "/api/v1/clusters/orders/drill";
 
   private final RunningSystem system = RunningSystem.get();
-  private final ProgramClient client = system.program().client();
+  private final DashboardClient client = system.program().client();
   private String inventory = "";
 
   @BeforeEach

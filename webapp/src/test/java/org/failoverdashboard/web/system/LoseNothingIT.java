@@ -21,11 +21,11 @@ final class LoseNothingIT extends UnchangedInventory {
     String path = "/clusters/orders/lose-nothing";
     LabCluster orders = system.orders();
     LabNode standby = standbyOf(orders);
-    assertThat(rest.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
+    assertThat(adminRestClient.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
         .contains("of the 2 required promotable standbys");
     try {
       set(standby, "synchronous_standby_names", "chosen");
-      Rest.Answer refused = rest.post(path, JSON, "{}");
+      AdminRestClient.Answer refused = adminRestClient.post(path, JSON, "{}");
       assertThat(refused.status()).isEqualTo(409);
       assertThat(refused.text()).contains("= 'chosen', which was not changed");
 
@@ -34,7 +34,7 @@ final class LoseNothingIT extends UnchangedInventory {
       }
       String upstream = shown(standby, "primary_conninfo");
       set(standby, "primary_conninfo", upstream + " application_name=elsewhere");
-      Rest.Answer answer = rest.post(path, JSON, "{}");
+      AdminRestClient.Answer answer = adminRestClient.post(path, JSON, "{}");
 
       assertThat(answer.status()).as(answer.text()).isEqualTo(200);
       String names = answer.json().path("synchronous_standby_names").asText();
@@ -45,13 +45,13 @@ final class LoseNothingIT extends UnchangedInventory {
       assertThat(shown(standby, "primary_conninfo"))
           .contains("application_name='" + standby.name() + "'");
 
-      Rest.Answer back = rest.send(rest.to(path).DELETE());
+      AdminRestClient.Answer back = adminRestClient.send(adminRestClient.to(path).DELETE());
       assertThat(back.text())
           .contains(standby.name() + " has synchronous_standby_names = '' again");
       for (LabNode node : orders.nodes()) {
         awaitShown(node, "synchronous_standby_names", "");
       }
-      assertThat(rest.send(rest.to(path).DELETE()).json().path("changes")).isEmpty();
+      assertThat(adminRestClient.send(adminRestClient.to(path).DELETE()).json().path("changes")).isEmpty();
     } finally {
       for (LabNode node : orders.nodes()) {
         alter(node, "RESET synchronous_standby_names");

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
@@ -40,21 +40,21 @@ final class LostRegionIT {
       throws IOException, InterruptedException {
     // A server that runs as another user has to get through.
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-    try (LabProgram program = start(directory);
-        Hearers hearers =
-            new Hearers(
-                new Rest(program.program()),
+    try (LabDashboard program = start(directory);
+        NotificationReceivers notificationReceivers =
+            new NotificationReceivers(
+                new AdminRestClient(program.program()),
                 Files.createDirectories(directory.resolve("hearers")),
                 "{}")) {
       links(program, proxy -> proxy.fault(LinkFault.SILENT));
-      awaitMessages(hearers, 1);
+      awaitMessages(notificationReceivers, 1);
       // What else fails there would be told by now.
       time.sleep(Duration.ofSeconds(30));
       links(program, FaultProxy::heal);
       program.awaitHealthy();
-      awaitMessages(hearers, 2);
+      awaitMessages(notificationReceivers, 2);
 
-      Map<String, List<String>> heard = hearers.heard();
+      Map<String, List<String>> heard = notificationReceivers.heard();
       heard.remove("alertmanager");
       assertThat(heard)
           .allSatisfy((channel, headlines) ->
@@ -69,14 +69,14 @@ final class LostRegionIT {
     }
   }
 
-  private void awaitMessages(Hearers hearers, int each) {
+  private void awaitMessages(NotificationReceivers notificationReceivers, int each) {
     await.until(
         each + " messages everywhere",
         LIMIT,
-        () -> hearers.heard().values().stream().allMatch(all -> all.size() >= each));
+        () -> notificationReceivers.heard().values().stream().allMatch(all -> all.size() >= each));
   }
 
-  private static void links(LabProgram program, Consumer<FaultProxy> change) {
+  private static void links(LabDashboard program, Consumer<FaultProxy> change) {
     program.lab().clusters().stream()
         .flatMap(cluster -> cluster.nodes().stream())
         .filter(node -> node.region().equals(LOST))
@@ -84,14 +84,14 @@ final class LostRegionIT {
         .forEach(change);
   }
 
-  private LabProgram start(Path directory) {
-    LabProgram.Options options =
+  private LabDashboard start(Path directory) {
+    LabDashboard.Options options =
         Programs.inLab(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
     List<LabSpec> specs =
         IntStream.rangeClosed(1, CLUSTERS)
             .mapToObj("shop-%02d"::formatted)
             .map(name -> LabSpec.asynchronous(name, directory.resolve(name), LOST, "eu-west-1"))
             .toList();
-    return LabProgram.start(options, specs, UnaryOperator.identity(), time);
+    return LabDashboard.start(options, specs, UnaryOperator.identity(), time);
   }
 }

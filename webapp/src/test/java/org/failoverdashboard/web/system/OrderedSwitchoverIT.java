@@ -19,7 +19,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.writers.Gap;
+import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ final class OrderedSwitchoverIT {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
   private final RunningSystem system = RunningSystem.get();
-  private final Rest rest = new Rest(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
 
   @AfterEach
   void leaveHealthy() {
@@ -53,8 +53,8 @@ final class OrderedSwitchoverIT {
       system.until("some commits", () -> writer.acknowledged().size() > 100);
       long began = system.time().nanoTime() - Duration.ofMillis(100).toNanos();
 
-      Rest.Answer dry = order(to, "\"dry_run\": true");
-      Rest.Answer ordered = order(to, "\"dry_run\": false");
+      AdminRestClient.Answer dry = order(to, "\"dry_run\": true");
+      AdminRestClient.Answer ordered = order(to, "\"dry_run\": false");
       JsonNode operation = ended(ordered);
 
       assertThat(dry.status()).isEqualTo(200);
@@ -64,7 +64,7 @@ final class OrderedSwitchoverIT {
       assertThat(operation.path("new_primary").asText()).isEqualTo(to.name());
       assertThat(steps(operation)).contains("QUIESCE", "CUT", "PROMOTE", "PROVE", "REPOINT");
       system.until("writes on the target", () -> writesOn(writer, to));
-      Gap gap = writer.longestGapSince(began).orElseThrow();
+      CommitGap gap = writer.longestGapSince(began).orElseThrow();
       OUT.printf("switchover: writes were out for %.1f ms%n", gap.length().toNanos() / 1e6);
       assertThat(writer.lostRows(to)).isEmpty();
       system.until("the old primary", () -> from.streamsFrom(to));
@@ -75,7 +75,7 @@ final class OrderedSwitchoverIT {
           "the webhook",
           () ->
               system.inbox().letters().stream()
-                  .map(Inbox.Letter::event)
+                  .map(WebhookInbox.Letter::event)
                   .anyMatch(event ->
                       event.path("type").asText().equals("incident.published")
                           && event.path("incident").equals(operation.path("incident"))));
@@ -87,7 +87,7 @@ final class OrderedSwitchoverIT {
     String id = operation.path("id").asText();
     String incident = operation.path("incident").asText();
 
-    JsonNode events = rest.get("/events?limit=200&correlation=" + id).json().path("items");
+    JsonNode events = adminRestClient.get("/events?limit=200&correlation=" + id).json().path("items");
 
     assertThat(first(events, "operation.ordered").path("id").asText()).isEqualTo(id);
     assertThat(first(events, "incident.ordered").path("id").asText()).isEqualTo(incident);
@@ -114,12 +114,12 @@ final class OrderedSwitchoverIT {
     control.setUrl(server.jdbcUrl("failover"));
     control.setUser(server.settings().superuser());
     control.setPassword(server.settings().password());
-    return StandaloneHistory.proveInventory(control).holds();
+    return StandaloneHistory.verifyInventory(control).consistent();
   }
 
   private void assertIncident(JsonNode operation, LabNode from, LabNode to)
       throws IOException, InterruptedException {
-    JsonNode incident = rest.get("/incidents/" + operation.path("incident").asText()).json();
+    JsonNode incident = adminRestClient.get("/incidents/" + operation.path("incident").asText()).json();
     assertThat(incident.path("kind").asText()).isEqualTo("SWITCHOVER");
     assertThat(incident.path("old_primary").asText()).isEqualTo(from.name());
     assertThat(incident.path("new_primary").asText()).isEqualTo(to.name());
@@ -137,10 +137,10 @@ final class OrderedSwitchoverIT {
         "{\"reason\": \"the same twice\", \"target\": \"%s\"}"
             .formatted(standbyOf(system.catalog()).name());
 
-    Rest.Answer first = keyed("key-7", body);
+    AdminRestClient.Answer first = keyed("key-7", body);
     ended(first);
-    Rest.Answer again = keyed("key-7", body);
-    Rest.Answer other = keyed("key-7", body.replace("the same", "another one"));
+    AdminRestClient.Answer again = keyed("key-7", body);
+    AdminRestClient.Answer other = keyed("key-7", body.replace("the same", "another one"));
 
     assertThat(first.status()).isEqualTo(202);
     assertThat(again.header("Location")).isEqualTo(first.header("Location"));
@@ -152,16 +152,16 @@ final class OrderedSwitchoverIT {
   void whatMayNotBeDoneIsRefusedWithItsReasonAndTouchesNothing()
       throws IOException, InterruptedException {
     LabNode primary = system.catalog().primary().orElseThrow();
-    assertThat(rest.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
     try {
       JsonNode operation =
-          ended(rest.post("/clusters/catalog/switchover", JSON, "{\"reason\": \"while paused\"}"));
+          ended(adminRestClient.post("/clusters/catalog/switchover", JSON, "{\"reason\": \"while paused\"}"));
 
       assertThat(operation.path("state").asText()).isEqualTo("REFUSED");
       assertThat(operation.path("outcome").asText()).contains("paused");
       assertThat(system.catalog().primary()).contains(primary);
     } finally {
-      rest.post("/clusters/catalog/resume", JSON, WHY);
+      adminRestClient.post("/clusters/catalog/resume", JSON, WHY);
     }
   }
 
@@ -179,7 +179,7 @@ final class OrderedSwitchoverIT {
           """)
   void whatCannotBeTakenIsSaidFieldByField(String field, String body, String reason)
       throws IOException, InterruptedException {
-    Rest.Answer answer = rest.post("/clusters/orders/switchover", JSON, body);
+    AdminRestClient.Answer answer = adminRestClient.post("/clusters/orders/switchover", JSON, body);
 
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.header("Content-Type")).contains("application/problem+json");
@@ -190,8 +190,8 @@ final class OrderedSwitchoverIT {
   void thePrimaryIsNoTarget() throws IOException, InterruptedException {
     String primary = system.orders().primary().orElseThrow().name();
 
-    Rest.Answer answer =
-        rest.post(
+    AdminRestClient.Answer answer =
+        adminRestClient.post(
             "/clusters/orders/switchover",
             JSON,
             "{\"reason\": \"r\", \"target\": \"%s\"}".formatted(primary));
@@ -208,7 +208,7 @@ final class OrderedSwitchoverIT {
     "/operations/00000000-0000-7000-8000-000000000000, 404"
   })
   void whatIsNotThereIsAProblem(String path, int status) throws IOException, InterruptedException {
-    Rest.Answer answer = rest.get(path);
+    AdminRestClient.Answer answer = adminRestClient.get(path);
 
     assertThat(answer.status()).isEqualTo(status);
     assertThat(answer.header("Content-Type")).contains("application/problem+json");
@@ -219,8 +219,8 @@ final class OrderedSwitchoverIT {
     system.program().awaitHealthy();
     LabNode primary = system.orders().primary().orElseThrow();
 
-    JsonNode alone = rest.get("/clusters/orders/explain").json();
-    JsonNode region = rest.get("/regions/" + primary.region() + "/explain").json();
+    JsonNode alone = adminRestClient.get("/clusters/orders/explain").json();
+    JsonNode region = adminRestClient.get("/regions/" + primary.region() + "/explain").json();
 
     assertThat(alone.path("decision").path("outcome").asText()).isEqualTo("FAIL_OVER");
     assertThat(alone.path("decision").path("bytes_at_risk").asLong()).isZero();
@@ -233,22 +233,22 @@ final class OrderedSwitchoverIT {
         .isEqualTo(alone.path("decision").path("would_promote").asText());
   }
 
-  private Rest.Answer order(LabNode target, String dryRun)
+  private AdminRestClient.Answer order(LabNode target, String dryRun)
       throws IOException, InterruptedException {
     String body =
         "{\"target\": \"%s\", \"reason\": \"a new kernel\", %s}".formatted(target.name(), dryRun);
-    return rest.post("/clusters/orders/switchover", JSON, body);
+    return adminRestClient.post("/clusters/orders/switchover", JSON, body);
   }
 
-  private Rest.Answer keyed(String key, String body) throws IOException, InterruptedException {
-    return rest.send(
-        rest.to("/clusters/catalog/switchover")
+  private AdminRestClient.Answer keyed(String key, String body) throws IOException, InterruptedException {
+    return adminRestClient.send(
+        adminRestClient.to("/clusters/catalog/switchover")
             .header("Content-Type", JSON)
             .header("Idempotency-Key", key)
             .POST(BodyPublishers.ofString(body)));
   }
 
-  private JsonNode ended(Rest.Answer ordered) throws IOException {
+  private JsonNode ended(AdminRestClient.Answer ordered) throws IOException {
     String id = ordered.json().path("operation").path("id").asText();
     return system.await("the end of operation " + id, () -> operation(id));
   }

@@ -25,7 +25,7 @@ final class PatroniOrdersIT {
       """;
 
   private final RunningSystem system = RunningSystem.get();
-  private final Rest rest = new Rest(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
   private final HttpServer patroni =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final List<String> changes = new CopyOnWriteArrayList<>();
@@ -44,13 +44,13 @@ final class PatroniOrdersIT {
                 "- name: far\n",
                 "- name: far\n    patroni: http://op:s:t@{host}:%d\n"
                     .formatted(patroni.getAddress().getPort()));
-    Rest.Answer answer = rest.post("/inventory/import", "application/yaml", document);
+    AdminRestClient.Answer answer = adminRestClient.post("/inventory/import", "application/yaml", document);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
   }
 
   @AfterEach
   void forget() throws IOException, InterruptedException {
-    rest.delete("/clusters/far", "*");
+    adminRestClient.delete("/clusters/far", "*");
     patroni.stop(0);
   }
 
@@ -74,25 +74,25 @@ final class PatroniOrdersIT {
 
   @Test
   void aPauseIsPatronisFirst() throws IOException, InterruptedException {
-    assertThat(rest.post("/clusters/far/pause", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/far/pause", JSON, WHY).status()).isEqualTo(200);
     assertThat(changes).containsExactly("Basic b3A6czp0 PATCH/config {\"pause\":true}");
 
     status = 503;
-    Rest.Answer refused = rest.post("/clusters/far/resume", JSON, WHY);
+    AdminRestClient.Answer refused = adminRestClient.post("/clusters/far/resume", JSON, WHY);
     assertThat(refused.status()).isEqualTo(409);
     assertThat(refused.json().path("detail").asText()).contains("not resumed", "not today");
-    assertThat(rest.get("/clusters/far").json().path("paused").asBoolean()).isTrue();
+    assertThat(adminRestClient.get("/clusters/far").json().path("paused").asBoolean()).isTrue();
 
     status = 200;
-    assertThat(rest.post("/clusters/far/resume", JSON, WHY).status()).isEqualTo(200);
-    assertThat(rest.get("/clusters/far").json().path("paused").asBoolean()).isFalse();
+    assertThat(adminRestClient.post("/clusters/far/resume", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.get("/clusters/far").json().path("paused").asBoolean()).isFalse();
   }
 
   @Test
   void aDryRunAsksWithoutEffect() throws IOException, InterruptedException {
     String order = "{\"reason\": \"to try it\", \"dry_run\": true}";
 
-    Rest.Answer answer = rest.post("/clusters/far/switchover", JSON, order);
+    AdminRestClient.Answer answer = adminRestClient.post("/clusters/far/switchover", JSON, order);
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
@@ -104,7 +104,7 @@ final class PatroniOrdersIT {
   void aClusterWithoutPatroniIsNoStandbyCluster() throws IOException, InterruptedException {
     String order = "{\"reason\": \"to try it\", \"dry_run\": true, \"target\": \"orders\"}";
 
-    Rest.Answer answer = rest.post("/clusters/far/switchover", JSON, order);
+    AdminRestClient.Answer answer = adminRestClient.post("/clusters/far/switchover", JSON, order);
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
@@ -114,13 +114,13 @@ final class PatroniOrdersIT {
 
   @Test
   void itsPasswordIsShownToNobodyAndStays() throws IOException, InterruptedException {
-    String shown = rest.get("/clusters/far").json().path("patroni").asText();
+    String shown = adminRestClient.get("/clusters/far").json().path("patroni").asText();
     assertThat(shown).isEqualTo("http://op@{host}:" + patroni.getAddress().getPort());
-    String exported = rest.get("/inventory").text();
+    String exported = adminRestClient.get("/inventory").text();
     assertThat(exported).contains(shown).doesNotContain("s:t");
 
-    rest.post("/inventory/import", JSON, exported);
-    rest.post("/clusters/far/pause", JSON, WHY);
+    adminRestClient.post("/inventory/import", JSON, exported);
+    adminRestClient.post("/clusters/far/pause", JSON, WHY);
 
     assertThat(changes).singleElement().asString().startsWith("Basic b3A6czp0 ");
   }

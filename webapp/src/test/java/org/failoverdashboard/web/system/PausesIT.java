@@ -24,13 +24,13 @@ final class PausesIT extends UnchangedInventory {
 
   @Test
   void pausingAClusterIsSeenAtOnce() throws IOException, InterruptedException {
-    assertThat(rest.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
     try {
-      assertThat(rest.get("/clusters/catalog").json().path("paused").asBoolean()).isTrue();
-      assertThat(rest.get("/clusters/catalog/explain").json().findValuesAsText("reason"))
+      assertThat(adminRestClient.get("/clusters/catalog").json().path("paused").asBoolean()).isTrue();
+      assertThat(adminRestClient.get("/clusters/catalog/explain").json().findValuesAsText("reason"))
           .contains("the cluster is paused by an operator (admin: a new kernel)");
     } finally {
-      assertThat(rest.post("/clusters/catalog/resume", JSON, WHY).status()).isEqualTo(200);
+      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status()).isEqualTo(200);
     }
     awaitTold(
         "cluster:catalog",
@@ -42,7 +42,7 @@ final class PausesIT extends UnchangedInventory {
   @Test
   void aPauseThatTheControlDatabaseLostIsMadeAgain()
       throws IOException, InterruptedException, SQLException {
-    assertThat(rest.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
     try (Connection control =
             Objects.requireNonNull(system.program().program().database()).connect("failover");
         Statement statement = control.createStatement()) {
@@ -65,7 +65,7 @@ final class PausesIT extends UnchangedInventory {
 
       assertThat(paused).isEqualTo("admin: a new kernel");
     } finally {
-      assertThat(rest.post("/clusters/catalog/resume", JSON, WHY).status()).isEqualTo(200);
+      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status()).isEqualTo(200);
     }
   }
 
@@ -73,13 +73,13 @@ final class PausesIT extends UnchangedInventory {
   void aNodeInMaintenanceIsNoCandidateAndItIsToldWhy() throws IOException, InterruptedException {
     LabNode standby = standbyOf(system.orders());
     String path = "/clusters/orders/nodes/" + standby.name() + "/maintenance";
-    assertThat(rest.post(path, JSON, "{\"on\": true, \"reason\": \"a new kernel\"}").status())
+    assertThat(adminRestClient.post(path, JSON, "{\"on\": true, \"reason\": \"a new kernel\"}").status())
         .isEqualTo(200);
     try {
-      assertThat(rest.get("/clusters/orders/explain").json().findValuesAsText("blocked_by"))
+      assertThat(adminRestClient.get("/clusters/orders/explain").json().findValuesAsText("blocked_by"))
           .contains("is in maintenance (admin: a new kernel)");
     } finally {
-      assertThat(rest.post(path, JSON, "{\"on\": false, \"reason\": \"done\"}").status())
+      assertThat(adminRestClient.post(path, JSON, "{\"on\": false, \"reason\": \"done\"}").status())
           .isEqualTo(200);
     }
     awaitTold(
@@ -97,7 +97,7 @@ final class PausesIT extends UnchangedInventory {
   })
   void whatSomebodyOrdersWantsAReason(String path, String body, String field)
       throws IOException, InterruptedException {
-    Rest.Answer refused = rest.post("/" + path, JSON, body);
+    AdminRestClient.Answer refused = adminRestClient.post("/" + path, JSON, body);
 
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.reason(field)).contains("is required");
@@ -105,11 +105,11 @@ final class PausesIT extends UnchangedInventory {
 
   @Test
   void theStormBrakeIsOffAndCannotBeTakenOff() throws IOException, InterruptedException {
-    JsonNode brake = rest.get("/storm-brake").json();
+    JsonNode brake = adminRestClient.get("/storm-brake").json();
     assertThat(brake.path("on").asBoolean()).isFalse();
     assertThat(brake.path("leads").asBoolean()).isTrue();
 
-    Rest.Answer refused = rest.post("/storm-brake/release", JSON, WHY);
+    AdminRestClient.Answer refused = adminRestClient.post("/storm-brake/release", JSON, WHY);
 
     assertThat(refused.status()).isEqualTo(409);
     assertThat(refused.json().path("detail").asText()).contains("has not tripped");

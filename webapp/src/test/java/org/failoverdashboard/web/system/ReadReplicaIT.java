@@ -15,8 +15,8 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSecrets;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,34 +32,34 @@ class ReadReplicaIT {
 
   @Test
   void reportsSayFromWhichServerTheyWereReadAndHowOldTheyAre() throws Exception {
-    Program program = start();
+    DashboardServer dashboardServer = start();
     PostgresServer standby = null;
     try {
-      program.awaitReady();
-      Rest rest = new Rest(program);
-      assertThat(rest.get("/audit").header(HEADER)).isEqualTo("primary");
+      dashboardServer.awaitReady();
+      AdminRestClient adminRestClient = new AdminRestClient(dashboardServer);
+      assertThat(adminRestClient.get("/audit").header(HEADER)).isEqualTo("primary");
 
-      standby = standby(Objects.requireNonNull(program.database()));
-      system.await("answers from the replica", () -> readFrom(rest, "replica; behind-ms="));
-      assertThat(rest.get("/reliability").header(HEADER)).startsWith("replica");
-      assertThat(rest.get("/regions").header(HEADER)).isEmpty();
-      assertThat(page(rest)).contains("Read from the replica, at most ");
+      standby = standby(Objects.requireNonNull(dashboardServer.database()));
+      system.await("answers from the replica", () -> readFrom(adminRestClient, "replica; behind-ms="));
+      assertThat(adminRestClient.get("/reliability").header(HEADER)).startsWith("replica");
+      assertThat(adminRestClient.get("/regions").header(HEADER)).isEmpty();
+      assertThat(page(adminRestClient)).contains("Read from the replica, at most ");
 
       standby.killHost();
-      assertThat(rest.get("/audit").status()).isEqualTo(200);
-      system.await("answers from the primary", () -> readFrom(rest, "primary"));
-      assertThat(page(rest)).contains("Read from the primary: the replica cannot be used");
+      assertThat(adminRestClient.get("/audit").status()).isEqualTo(200);
+      system.await("answers from the primary", () -> readFrom(adminRestClient, "primary"));
+      assertThat(page(adminRestClient)).contains("Read from the primary: the replica cannot be used");
     } finally {
       if (standby != null) {
         standby.close();
       }
-      program.kill();
+      dashboardServer.kill();
     }
   }
 
-  private static Optional<String> readFrom(Rest rest, String which) {
+  private static Optional<String> readFrom(AdminRestClient adminRestClient, String which) {
     try {
-      return Optional.of(rest.get("/audit").header(HEADER)).filter(said -> said.startsWith(which));
+      return Optional.of(adminRestClient.get("/audit").header(HEADER)).filter(said -> said.startsWith(which));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -68,12 +68,12 @@ class ReadReplicaIT {
     }
   }
 
-  private static String page(Rest rest) throws IOException, InterruptedException {
-    return rest.page("/audit").text();
+  private static String page(AdminRestClient adminRestClient) throws IOException, InterruptedException {
+    return adminRestClient.page("/audit").text();
   }
 
-  private Program start() {
-    return Program.start(
+  private DashboardServer start() {
+    return DashboardServer.start(
         Programs.fresh(
             directory,
             Map.of(
@@ -86,7 +86,7 @@ class ReadReplicaIT {
 
   /** Made from a copy of the stopped primary. */
   private PostgresServer standby(PostgresServer primary) throws IOException {
-    String password = ProgramSecrets.in(directory).controlPassword();
+    String password = InstallationSecrets.in(directory).controlPassword();
     PostgresServer standby =
         new PostgresServer(
             PostgresSettings.of("replica", directory.resolve("replica"), port, password),

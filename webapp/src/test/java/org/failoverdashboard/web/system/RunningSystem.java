@@ -12,10 +12,10 @@ import java.util.function.Predicate;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.fixture.TempDirectories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
@@ -43,13 +43,13 @@ public final class RunningSystem {
 
   private static final String INCIDENTS = "/api/v1/incidents?limit=10";
 
-  private final LabProgram program;
+  private final LabDashboard program;
   private final Path directory;
-  private final Inbox inbox;
+  private final WebhookInbox inbox;
   private final int agentPort;
   private final Time time;
 
-  private RunningSystem(LabProgram program, Path directory, Inbox inbox, int agentPort, Time time) {
+  private RunningSystem(LabDashboard program, Path directory, WebhookInbox inbox, int agentPort, Time time) {
     this.program = program;
     this.directory = directory;
     this.inbox = inbox;
@@ -66,12 +66,12 @@ public final class RunningSystem {
     return Holder.SYSTEM;
   }
 
-  public LabProgram program() {
+  public LabDashboard program() {
     return program;
   }
 
   /** Whom the program tells of what happens, as a system outside. */
-  public Inbox inbox() {
+  public WebhookInbox inbox() {
     return inbox;
   }
 
@@ -113,7 +113,7 @@ public final class RunningSystem {
   }
 
   private String anIncident(Predicate<JsonNode> wanted) {
-    ProgramClient client = program.client();
+    DashboardClient client = program.client();
     if (client.get(INCIDENTS).path("items").valueStream().noneMatch(wanted)) {
       String why = "{\"reason\": \"to have an incident\"}";
       client.send("POST", "/api/v1/clusters/orders/switchover", why);
@@ -151,7 +151,7 @@ public final class RunningSystem {
    * stands, and opened again.
    */
   public String aMove() {
-    ProgramClient client = program.client();
+    DashboardClient client = program.client();
     if (client.get("/api/v1/moves").path("items").isEmpty()) {
       List<String> taken =
           program.lab().clusters().stream()
@@ -202,10 +202,10 @@ public final class RunningSystem {
 
   private static RunningSystem start() {
     Time time = new SystemTime();
-    Path directory = Directories.passable("failover-system");
-    Inbox inbox = Inbox.open();
+    Path directory = TempDirectories.passable("failover-system");
+    WebhookInbox inbox = WebhookInbox.open();
     int agentPort = PortAllocator.shared().next();
-    LabProgram.Options options =
+    LabDashboard.Options options =
         Programs.inLab(
             directory,
             Map.of(
@@ -225,13 +225,13 @@ public final class RunningSystem {
                 "orders", directory.resolve("orders"), HOME, "us-east-1", "ap-southeast-2"),
             LabSpec.asynchronous(
                 "catalog", directory.resolve("catalog"), "eu-west-1", "us-west-2"));
-    LabProgram program = LabProgram.start(options, specs, Programs::withoutCoolDown, time);
+    LabDashboard program = LabDashboard.start(options, specs, Programs::withoutCoolDown, time);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(program, directory)));
     return new RunningSystem(program, directory, inbox, agentPort, time);
   }
 
-  private static void end(LabProgram program, Path directory) {
+  private static void end(LabDashboard program, Path directory) {
     program.close();
-    Directories.delete(directory);
+    TempDirectories.delete(directory);
   }
 }

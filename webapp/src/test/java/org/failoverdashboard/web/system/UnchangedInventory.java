@@ -11,16 +11,16 @@ abstract class UnchangedInventory {
   static final String JSON = "application/json";
 
   final RunningSystem system = RunningSystem.get();
-  final Rest rest = new Rest(system.program().program());
+  final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
   String before = "";
 
   @BeforeEach
   void remember() throws IOException, InterruptedException {
-    before = rest.get("/inventory").text();
+    before = adminRestClient.get("/inventory").text();
   }
 
   @AfterEach
   void whatATestMadeIsGone() throws IOException, InterruptedException {
-    assertThat(rest.get("/inventory").text()).isEqualTo(before);
+    assertThat(adminRestClient.get("/inventory").text()).isEqualTo(before);
   }
 }

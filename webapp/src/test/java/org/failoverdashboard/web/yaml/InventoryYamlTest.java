@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
-import org.failoverdashboard.alerting.api.Route;
-import org.failoverdashboard.alerting.api.Scope;
+import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
@@ -64,7 +64,7 @@ class InventoryYamlTest {
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));
-    assertThat(read(new String(InventoryYaml.write(Document.of(form, null)), UTF_8)))
+    assertThat(read(new String(InventoryYaml.write(ConfigurationDocument.of(form, null)), UTF_8)))
         .isEqualTo(form);
   }
 
@@ -112,22 +112,22 @@ class InventoryYamlTest {
     InventoryForm form =
         new InventoryForm(
             null, List.of(new ClusterForm("orders", null, null, List.of(tag, "z"), null)));
-    assertThat(read(new String(InventoryYaml.write(Document.of(form, null)), UTF_8)))
+    assertThat(read(new String(InventoryYaml.write(ConfigurationDocument.of(form, null)), UTF_8)))
         .isEqualTo(form);
   }
 
   @Test
   void whoIsToldStandsInTheSameDocument() throws IOException {
-    Route route =
-        new Route(
-            new Scope(List.of(), List.of(), List.of("team:payments"), List.of(), List.of()),
+    AlertRoute route =
+        new AlertRoute(
+            new AlertScope(List.of(), List.of(), List.of("team:payments"), List.of(), List.of()),
             List.of("pager"),
             true,
             60,
             15,
             List.of("lead"));
     NamedChannel pager = new NamedChannel("pager", "pagerduty", null, "a key", null, null, null);
-    Document document = new Document(null, null, new AlertingForm(List.of(pager), List.of(route)));
+    ConfigurationDocument document = new ConfigurationDocument(null, null, new AlertingForm(List.of(pager), List.of(route)));
 
     String written = new String(InventoryYaml.write(document), UTF_8);
 
@@ -137,7 +137,7 @@ class InventoryYamlTest {
 
   @Test
   void whatIsLeftOutIsNotWritten() throws IOException {
-    byte[] written = InventoryYaml.write(new Document(List.of(), null, null));
+    byte[] written = InventoryYaml.write(new ConfigurationDocument(List.of(), null, null));
     assertThat(new String(written, UTF_8)).isEqualTo("regions: []\n");
   }
 

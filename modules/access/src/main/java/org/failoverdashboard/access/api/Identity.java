@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record Identity(
     String kind,
     String name,
-    List<Grant> grants,
+    List<RoleGrant> grants,
     boolean mustChangePassword,
     long stamp,
     @Nullable Instant until,
@@ -35,21 +35,21 @@ public record Identity(
   }
 
   public static Identity person(
-      String name, List<Grant> grants, boolean mustChangePassword, long stamp) {
+      String name, List<RoleGrant> grants, boolean mustChangePassword, long stamp) {
     return new Identity(PERSON, name, grants, mustChangePassword, stamp, null, null);
   }
 
-  public static Identity key(String name, List<Grant> grants, long stamp, Instant until) {
+  public static Identity key(String name, List<RoleGrant> grants, long stamp, Instant until) {
     return new Identity(KEY, name, grants, false, stamp, until, null);
   }
 
   /** Returns this identity bound to a session and its expiry. */
-  public Identity by(Session by) {
+  public Identity withSession(Session by) {
     return new Identity(kind, name, grants, mustChangePassword, stamp, by.ends(), by.id());
   }
 
   /** Returns whether the credential has expired. */
-  public boolean over(Instant now) {
+  public boolean expiredAt(Instant now) {
     return until != null && !now.isBefore(until);
   }
 
@@ -72,10 +72,10 @@ public record Identity(
   }
 
   /** Returns the clusters on which this identity holds any of the roles. */
-  public Visible seesBy(Set<Role> roles) {
+  public VisibleClusters clustersWithAnyRole(Set<Role> roles) {
     return holdsAny(roles, null)
-        ? Visible.EVERYTHING
-        : Visible.only(
+        ? VisibleClusters.EVERYTHING
+        : VisibleClusters.only(
             grants.stream()
                 .filter(grant -> roles.contains(grant.role()))
                 .flatMap(grant -> Optional.ofNullable(grant.cluster()).stream())
@@ -87,6 +87,6 @@ public record Identity(
    */
   public boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
     return grants.stream()
-        .anyMatch(grant -> roles.contains(grant.role()) && grant.countsOn(cluster));
+        .anyMatch(grant -> roles.contains(grant.role()) && grant.appliesTo(cluster));
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
-import org.failoverdashboard.access.api.Renewal;
+import org.failoverdashboard.access.api.SessionRenewal;
 
 /**
  * A single-use token that renews a session: 256 secret bits and an HMAC tag. The tag rejects forged
@@ -51,7 +51,7 @@ public record RefreshToken(String text) {
 
   /** Returns the hash that is stored. */
   public String hash() {
-    return Renewal.digest(text);
+    return SessionRenewal.digest(text);
   }
 
   private static RefreshToken of(String secret, SecretKey key) {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.access.domain;
 
 import java.time.Instant;
-import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.access.api.SessionService;
 import org.jspecify.annotations.Nullable;
 
 /** Classifies one use of a refresh token. */
@@ -28,6 +28,6 @@ public enum RefreshTokenUse {
     if (usedAt == null) {
       return FIRST;
     }
-    return now.isAfter(usedAt.plus(Sessions.GRACE)) ? REPLAYED : AGAIN;
+    return now.isAfter(usedAt.plus(SessionService.GRACE)) ? REPLAYED : AGAIN;
   }
 }

@@ -10,13 +10,13 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.access.api.Identities;
-import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.access.domain.Account;
-import org.failoverdashboard.access.domain.Accounts;
-import org.failoverdashboard.access.domain.HashCost;
-import org.failoverdashboard.access.domain.IdleLimit;
-import org.failoverdashboard.access.domain.TemporaryPasswords;
+import org.failoverdashboard.access.api.IdentityResolver;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.domain.UserAccounts;
+import org.failoverdashboard.access.domain.PasswordHashCost;
+import org.failoverdashboard.access.domain.SessionIdleTimeout;
+import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -28,51 +28,51 @@ class AccessBeans {
 
   @Produces
   @Singleton
-  HashCost hashCost(@ConfigProperty(name = "failover.password.iterations") Optional<String> text) {
-    return HashCost.of(text);
+  PasswordHashCost hashCost(@ConfigProperty(name = "failover.password.iterations") Optional<String> text) {
+    return PasswordHashCost.of(text);
   }
 
   @Produces
   @Singleton
-  TemporaryPasswords given(
+  TemporaryPasswordPolicy given(
       @ConfigProperty(name = "failover.given.password.life") Optional<String> text) {
-    return TemporaryPasswords.of(text);
+    return TemporaryPasswordPolicy.of(text);
   }
 
   @Produces
   @Singleton
-  @Typed({Directory.class, Identities.class})
-  Directory directory(
+  @Typed({AccountCache.class, IdentityResolver.class})
+  AccountCache directory(
       @ConfigProperty(name = "failover.admin.password") Optional<String> password,
       @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
-      PeopleStore store,
-      KeyStore keyStore,
-      KeyRing keys,
+      UserStore store,
+      ApiKeyStore keyStore,
+      ApiKeyCache keys,
       PasswordHasher hasher,
-      Sessions sessions,
+      SessionService sessionService,
       Time time) {
     byte[] random = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(random);
     // Without a secret key no token outlives the process anyway.
     byte[] secret = secretKey.map(text -> Base64.getDecoder().decode(text.strip())).orElse(random);
-    Account configured =
+    UserAccount configured =
         password
             .filter(given -> !given.isEmpty())
             .map(given -> ConfiguredAdmin.of(given, secret, hasher))
             .orElse(null);
-    return new Directory(
-        () -> Accounts.of(store.all(), configured),
-        new PasswordMatcher(hasher.nobodys(), hasher::matches, random),
+    return new AccountCache(
+        () -> UserAccounts.of(store.all(), configured),
+        new PasswordMatcher(hasher.dummyHash(), hasher::matches, random),
         keyStore::all,
         keys,
         name -> store.note(name, person -> person.signedIn(time.now())),
-        sessions::ended,
+        sessionService::isRevoked,
         configured,
         time);
   }
 
   /** Reads the settings eagerly, so that an invalid one is reported at startup. */
-  void started(@Observes Startup startup, TemporaryPasswords given, IdleLimit idle, HashCost cost) {
+  void started(@Observes Startup startup, TemporaryPasswordPolicy given, SessionIdleTimeout idle, PasswordHashCost cost) {
     LOG.log(
         System.Logger.Level.DEBUG,
         "Temporary passwords expire after {0}, idle sessions after {1}",
@@ -84,14 +84,14 @@ class AccessBeans {
           "New passwords are hashed with only {0} iterations, so stolen hashes are"
               + " easier to crack. Set FAILOVER_PASSWORD_ITERATIONS to at least {1}.",
           Integer.toString(cost.iterations()),
-          Integer.toString(HashCost.RECOMMENDED));
+          Integer.toString(PasswordHashCost.RECOMMENDED));
     }
   }
 
-  void ready(@Observes ControlDatabaseReady ready, Directory directory, FirstAdmin first) {
-    if (directory.configured() == null) {
-      first.makeWhereNobodyIs();
+  void ready(@Observes ControlDatabaseReady ready, AccountCache accountCache, InitialAdminCreator first) {
+    if (accountCache.configured() == null) {
+      first.createIfNoUserExists();
     }
-    directory.refresh();
+    accountCache.refresh();
   }
 }

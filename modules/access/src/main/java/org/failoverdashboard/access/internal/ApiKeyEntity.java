@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.access.api.ApiKey;
-import org.failoverdashboard.access.api.Grant;
-import org.failoverdashboard.access.domain.KeyAccount;
-import org.failoverdashboard.access.domain.KeySecret;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.domain.ApiKeyAccount;
+import org.failoverdashboard.access.domain.ApiKeySecret;
 import org.jspecify.annotations.Nullable;
 
 /** A row of {@code api_key}. */
@@ -55,8 +55,8 @@ public class ApiKeyEntity {
   ApiKeyEntity(
       UUID id,
       String name,
-      KeySecret secret,
-      List<Grant> grants,
+      ApiKeySecret secret,
+      List<RoleGrant> grants,
       Instant createdAt,
       String createdBy,
       Instant expiresAt) {
@@ -64,7 +64,7 @@ public class ApiKeyEntity {
     this.name = name;
     this.prefix = secret.prefix();
     this.hash = secret.hash();
-    this.grants = Grant.formatAll(grants);
+    this.grants = RoleGrant.formatAll(grants);
     this.createdAt = createdAt;
     this.createdBy = createdBy;
     this.expiresAt = expiresAt;
@@ -77,7 +77,7 @@ public class ApiKeyEntity {
   /**
    * @param oldUntil when the current secret expires
    */
-  void rotate(KeySecret secret, Instant oldUntil) {
+  void rotate(ApiKeySecret secret, Instant oldUntil) {
     previousPrefix = prefix;
     previousHash = hash;
     previousUntil = oldUntil;
@@ -85,23 +85,23 @@ public class ApiKeyEntity {
     hash = secret.hash();
   }
 
-  KeyAccount toAccount() {
-    List<Grant> granted = Grant.parseAll(grants);
-    KeyAccount.Secret previous =
+  ApiKeyAccount toAccount() {
+    List<RoleGrant> granted = RoleGrant.parseAll(grants);
+    ApiKeyAccount.Secret previous =
         previousPrefix == null || previousHash == null || previousUntil == null
             ? null
-            : new KeyAccount.Secret(previousPrefix, previousHash, previousUntil);
+            : new ApiKeyAccount.Secret(previousPrefix, previousHash, previousUntil);
     ApiKey key =
         new ApiKey(
             id,
             name,
             prefix,
-            granted.stream().map(Grant::format).toList(),
+            granted.stream().map(RoleGrant::format).toList(),
             createdAt,
             createdBy,
             expiresAt,
             usedAt);
-    return new KeyAccount(
-        key, granted, new KeyAccount.Secret(prefix, hash, expiresAt), previous, version);
+    return new ApiKeyAccount(
+        key, granted, new ApiKeyAccount.Secret(prefix, hash, expiresAt), previous, version);
   }
 }

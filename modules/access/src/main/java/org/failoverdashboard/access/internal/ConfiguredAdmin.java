@@ -7,9 +7,9 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
-import org.failoverdashboard.access.api.Grant;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.access.domain.Account;
+import org.failoverdashboard.access.domain.UserAccount;
 
 /**
  * Builds the account of the administrator whose password is set in the configuration. The account
@@ -28,11 +28,11 @@ final class ConfiguredAdmin {
   /**
    * @param secret the installation's secret key, 32 bytes
    */
-  static Account of(String password, byte[] secret, PasswordHasher hasher) {
-    return new Account(
-        FirstAdmin.NAME,
+  static UserAccount of(String password, byte[] secret, PasswordHasher hasher) {
+    return new UserAccount(
+        InitialAdminCreator.NAME,
         hasher.hashOfConfigured(password),
-        List.of(Grant.everywhere(Role.ADMIN)),
+        List.of(RoleGrant.everywhere(Role.ADMIN)),
         false,
         false,
         true,

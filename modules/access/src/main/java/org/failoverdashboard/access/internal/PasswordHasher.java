@@ -8,7 +8,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
-import org.failoverdashboard.access.domain.HashCost;
+import org.failoverdashboard.access.domain.PasswordHashCost;
 
 /**
  * Hashes passwords with the JDK's PBKDF2. Each hash includes its cost ({@code
@@ -25,7 +25,7 @@ final class PasswordHasher {
   private final int iterations;
 
   @Inject
-  PasswordHasher(HashCost cost) {
+  PasswordHasher(PasswordHashCost cost) {
     this.iterations = cost.iterations();
   }
 
@@ -42,16 +42,16 @@ final class PasswordHasher {
   }
 
   /** Returns a dummy hash that matches no password and takes the usual time to check. */
-  String nobodys() {
-    return text(iterations, drawn(SALT_BYTES), drawn(HASH_BYTES));
+  String dummyHash() {
+    return text(iterations, randomBytes(SALT_BYTES), randomBytes(HASH_BYTES));
   }
 
   private String hash(String password, int iterations) {
-    byte[] salt = drawn(SALT_BYTES);
+    byte[] salt = randomBytes(SALT_BYTES);
     return text(iterations, salt, derive(password, salt, iterations, HASH_BYTES));
   }
 
-  private byte[] drawn(int count) {
+  private byte[] randomBytes(int count) {
     byte[] bytes = new byte[count];
     random.nextBytes(bytes);
     return bytes;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.failoverdashboard.access.domain.Account;
+import org.failoverdashboard.access.domain.UserAccount;
 
 /**
  * Checks a password against an account.
@@ -43,14 +43,14 @@ final class PasswordMatcher {
     this.dummyHash = dummyHash;
   }
 
-  boolean isOf(Optional<Account> account, String password) {
-    String hash = account.map(Account::hash).orElse(dummyHash);
-    String digest = digest(account.map(Account::name).orElse(""), password);
+  boolean verify(Optional<UserAccount> account, String password) {
+    String hash = account.map(UserAccount::hash).orElse(dummyHash);
+    String digest = digest(account.map(UserAccount::name).orElse(""), password);
     if (hash.equals(right.getIfPresent(digest))) {
       return account.isPresent();
     }
     if (!matches.test(password, hash) || account.isEmpty()) {
-      if (account.filter(Account::configured).isPresent()) {
+      if (account.filter(UserAccount::configured).isPresent()) {
         // The configured hash is cheap to check, so spend the usual time here.
         var _ = matches.test(password, dummyHash);
       }

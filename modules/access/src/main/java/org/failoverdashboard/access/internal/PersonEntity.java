@@ -8,9 +8,9 @@ import jakarta.persistence.Version;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.access.api.ExternalPerson;
-import org.failoverdashboard.access.api.Grant;
-import org.failoverdashboard.access.domain.Account;
+import org.failoverdashboard.access.api.ExternalUser;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.domain.UserAccount;
 import org.jspecify.annotations.Nullable;
 
 /** A row of {@code person}. */
@@ -53,18 +53,18 @@ public class PersonEntity {
    * @param id its random second half seeds the stamp, so tokens of a deleted user with the same
    *     name are invalid. JSON numbers are exact up to 53 bits.
    */
-  PersonEntity(UUID id, String name, String hash, List<Grant> grants, Instant now) {
+  PersonEntity(UUID id, String name, String hash, List<RoleGrant> grants, Instant now) {
     this.id = id;
     this.stamp = id.getLeastSignificantBits() >>> 12;
     this.name = name;
     this.passwordHash = hash;
     this.mustChange = true;
     this.createdAt = now;
-    may(grants);
+    assignGrants(grants);
   }
 
   /** Creates an external user, who has no password. */
-  static PersonEntity vouched(UUID id, ExternalPerson who, Instant now) {
+  static PersonEntity external(UUID id, ExternalUser who, Instant now) {
     PersonEntity person = new PersonEntity(id, who.name(), "", who.grants(), now);
     person.mustChange = false;
     person.issuer = who.issuer();
@@ -73,14 +73,14 @@ public class PersonEntity {
   }
 
   /** Updates the user's id at the identity provider. */
-  void isNow(String subject) {
+  void updateSubject(String subject) {
     this.subject = subject;
   }
 
   /** Replaces the grants and returns whether they changed. */
-  boolean mayNow(List<Grant> granted) {
+  boolean updateGrants(List<RoleGrant> granted) {
     String before = grants;
-    may(granted);
+    assignGrants(granted);
     return !grants.equals(before);
   }
 
@@ -92,8 +92,8 @@ public class PersonEntity {
     return name;
   }
 
-  final void may(List<Grant> granted) {
-    grants = Grant.formatAll(granted);
+  final void assignGrants(List<RoleGrant> granted) {
+    grants = RoleGrant.formatAll(granted);
   }
 
   void disabled(boolean is) {
@@ -105,14 +105,14 @@ public class PersonEntity {
    *
    * @param ends when it expires; null for never
    */
-  void given(String hash, @Nullable Instant ends) {
+  void assignTemporaryPassword(String hash, @Nullable Instant ends) {
     passwordHash = hash;
     mustChange = true;
     passwordEndsAt = ends;
   }
 
   /** Sets a password that the user chose. */
-  void chosen(String hash) {
+  void assignPermanentPassword(String hash) {
     passwordHash = hash;
     mustChange = false;
     passwordEndsAt = null;
@@ -126,11 +126,11 @@ public class PersonEntity {
     signedInAt = now;
   }
 
-  Account toAccount() {
-    return new Account(
+  UserAccount toAccount() {
+    return new UserAccount(
         name,
         passwordHash,
-        Grant.parseAll(grants),
+        RoleGrant.parseAll(grants),
         mustChange,
         disabled,
         false,

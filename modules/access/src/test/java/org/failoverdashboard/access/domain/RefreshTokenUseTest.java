@@ -3,7 +3,7 @@ package org.failoverdashboard.access.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
-import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.access.api.SessionService;
 import org.junit.jupiter.api.Test;
 
 class RefreshTokenUseTest {
@@ -14,9 +14,9 @@ class RefreshTokenUseTest {
   void aTokenIsGoodOnceAndForRequestsAtTheSameTime() {
     assertThat(RefreshTokenUse.of(null, null, LATER, NOW)).isEqualTo(RefreshTokenUse.FIRST);
     assertThat(RefreshTokenUse.of(NOW, null, LATER, NOW)).isEqualTo(RefreshTokenUse.AGAIN);
-    assertThat(RefreshTokenUse.of(NOW.minus(Sessions.GRACE), null, LATER, NOW))
+    assertThat(RefreshTokenUse.of(NOW.minus(SessionService.GRACE), null, LATER, NOW))
         .isEqualTo(RefreshTokenUse.AGAIN);
-    assertThat(RefreshTokenUse.of(NOW.minus(Sessions.GRACE).minusMillis(1), null, LATER, NOW))
+    assertThat(RefreshTokenUse.of(NOW.minus(SessionService.GRACE).minusMillis(1), null, LATER, NOW))
         .isEqualTo(RefreshTokenUse.REPLAYED);
   }
 

@@ -2,19 +2,19 @@ package org.failoverdashboard.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.access.domain.Account;
-import org.failoverdashboard.access.domain.HashCost;
+import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.domain.PasswordHashCost;
 import org.junit.jupiter.api.Test;
 
 class ConfiguredAdminTest {
   private static final long EXACT_IN_JSON = 1L << 53;
 
-  private final PasswordHasher hasher = new PasswordHasher(new HashCost(1_000));
+  private final PasswordHasher hasher = new PasswordHasher(new PasswordHashCost(1_000));
   private final byte[] secret = new byte[32];
 
   @Test
   void instancesThatAreConfiguredAlikeTakeEachOthersTokens() {
-    Account here = ConfiguredAdmin.of("one password", secret, hasher);
+    UserAccount here = ConfiguredAdmin.of("one password", secret, hasher);
 
     assertThat(ConfiguredAdmin.of("one password", secret.clone(), hasher).stamp())
         .isEqualTo(here.stamp())

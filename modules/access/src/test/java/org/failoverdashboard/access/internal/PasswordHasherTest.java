@@ -2,11 +2,11 @@ package org.failoverdashboard.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.access.domain.HashCost;
+import org.failoverdashboard.access.domain.PasswordHashCost;
 import org.junit.jupiter.api.Test;
 
 class PasswordHasherTest {
-  private final PasswordHasher cheap = new PasswordHasher(new HashCost(1_000));
+  private final PasswordHasher cheap = new PasswordHasher(new PasswordHashCost(1_000));
 
   @Test
   void onlyTheRightPasswordMatches() {
@@ -21,7 +21,7 @@ class PasswordHasherTest {
 
   @Test
   void aHashNamesItsOwnCosts() {
-    PasswordHasher owasp = new PasswordHasher(new HashCost(210_000));
+    PasswordHasher owasp = new PasswordHasher(new PasswordHashCost(210_000));
 
     assertThat(owasp.hash("correct horse")).startsWith("PBKDF2WithHmacSHA512:210000:");
     assertThat(owasp.matches("correct horse", cheap.hash("correct horse"))).isTrue();

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.alerting.domain.AlertTable;
+import org.failoverdashboard.alerting.domain.AlertRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ public record Alert(
     Instant openedAt,
     @Nullable Acknowledged acknowledged,
     @Nullable Instant resolvedAt,
-    List<Told> told) {
+    List<DeliveryRecord> told) {
 
   /** Records which user acknowledged an alert, when and why. */
   public record Acknowledged(String by, Instant at, String reason) {}
@@ -46,7 +46,7 @@ public record Alert(
    * @param inHand whether the acknowledgment was also sent (PagerDuty only)
    * @param over whether the resolution was also sent
    */
-  public record Told(
+  public record DeliveryRecord(
       String channel,
       UUID notice,
       Instant firstAt,
@@ -68,7 +68,7 @@ public record Alert(
   /** Returns the recommended action, or null if this version does not know the alert kind. */
   @JsonProperty
   public @Nullable String remedy() {
-    return AlertTable.remedy(kind).orElse(null);
+    return AlertRules.remedy(kind).orElse(null);
   }
 
   @JsonIgnore
@@ -93,7 +93,7 @@ public record Alert(
         told.stream()
             .filter(heard -> !heard.firstAt().isAfter(moment))
             .map(heard ->
-                new Told(
+                new DeliveryRecord(
                     heard.channel(),
                     heard.notice(),
                     heard.firstAt(),
@@ -104,7 +104,7 @@ public record Alert(
   }
 
   /** Returns a copy with the given notification records. */
-  public Alert with(List<Told> others) {
+  public Alert withDeliveries(List<DeliveryRecord> others) {
     return new Alert(
         id,
         subject,
@@ -137,7 +137,7 @@ public record Alert(
         told);
   }
 
-  public Optional<Told> toldTo(String channel) {
+  public Optional<DeliveryRecord> deliveryTo(String channel) {
     return told.stream().filter(it -> it.channel().equals(channel)).findFirst();
   }
 }

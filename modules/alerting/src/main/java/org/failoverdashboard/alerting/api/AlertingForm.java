@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param routes the complete, ordered list of routes
  */
 public record AlertingForm(
-    @Nullable List<@Nullable NamedChannel> channels, @Nullable List<@Nullable Route> routes) {
+    @Nullable List<@Nullable NamedChannel> channels, @Nullable List<@Nullable AlertRoute> routes) {
 
   /** A {@link ChannelForm} with the channel's name. */
   public record NamedChannel(

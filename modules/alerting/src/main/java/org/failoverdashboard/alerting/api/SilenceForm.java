@@ -10,4 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param reason required
  */
 public record SilenceForm(
-    @Nullable Scope matching, @Nullable Integer minutes, @Nullable String reason) {}
+    @Nullable AlertScope matching, @Nullable Integer minutes, @Nullable String reason) {}

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.alerting.domain.AlertKind.Hit;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incident.Holder;
+import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,25 +24,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AlertEvaluator {
   /** The longest time that a condition must be absent before its alert resolves. */
-  private static final Duration GONE = Duration.ofSeconds(10);
+  private static final Duration MAX_RESOLVE_DELAY = Duration.ofSeconds(10);
 
   /** No alert resolves this soon after startup, while incidents and probe results still load. */
   private static final Duration SETTLING = Duration.ofSeconds(30);
 
   /** For this long after an incident is assigned, its new critical alerts are acknowledged too. */
-  private static final Duration KNOWN = Duration.ofMinutes(5);
+  private static final Duration ASSIGNMENT_WINDOW = Duration.ofMinutes(5);
 
-  private record Found(AlertKind kind, Hit hit) {
+  private record Found(AlertRule kind, AlertMatch hit) {
     String key() {
       return hit.subject() + "/" + kind.id();
     }
   }
 
-  private final List<AlertKind> kinds;
+  private final List<AlertRule> kinds;
   private Map<String, Long> differingSince = Map.of();
   private @Nullable Long begunAt;
 
-  public AlertEvaluator(List<AlertKind> kinds) {
+  public AlertEvaluator(List<AlertRule> kinds) {
     this.kinds = kinds;
   }
 
@@ -50,32 +50,32 @@ public final class AlertEvaluator {
    * @param open all open alerts
    * @param nowNanos monotonic time
    */
-  public List<AlertChange> look(AlertFacts seen, List<Alert> open, long nowNanos) {
+  public List<AlertChange> evaluate(AlertFacts seen, List<Alert> open, long nowNanos) {
     if (begunAt == null) {
       begunAt = nowNanos;
     }
     boolean settled = nowNanos - begunAt >= SETTLING.toNanos();
     Map<String, Found> found = new LinkedHashMap<>();
-    for (AlertKind kind : kinds) {
+    for (AlertRule kind : kinds) {
       kind.hits()
           .apply(seen)
-          .map(hit -> new Found(kind, hit))
+          .map(alertMatch -> new Found(kind, alertMatch))
           .forEach(it -> found.putIfAbsent(it.key(), it));
     }
-    Map<String, Incident> inHand = seen.inHand();
+    Map<String, Incident> inHand = seen.assignedIncidents();
     Map<String, Long> differing = new HashMap<>();
     List<AlertChange> changes = new ArrayList<>();
     for (Alert alert : open) {
-      taken(alert, inHand.get(alert.cluster())).ifPresent(changes::add);
+      acknowledgment(alert, inHand.get(alert.cluster())).ifPresent(changes::add);
       Found lasting = found.remove(alert.key());
       if (lasting == null) {
         if (settled
-            && AlertTable.isKnown(alert, seen)
-            && lasted(alert.key(), gone(alert), differing, nowNanos)) {
+            && AlertRules.isKnown(alert, seen)
+            && lasted(alert.key(), resolveDelay(alert), differing, nowNanos)) {
           changes.add(new AlertChange.Resolved(alert));
         }
       } else if (!lasting.hit().summary().equals(alert.summary())) {
-        changes.add(new AlertChange.Retold(alert, lasting.hit().summary()));
+        changes.add(new AlertChange.SummaryChanged(alert, lasting.hit().summary()));
       }
     }
     for (Found news : found.values()) {
@@ -93,17 +93,17 @@ public final class AlertEvaluator {
   }
 
   /** The later of the incident assignment and the alert acknowledgment wins. */
-  private static Optional<AlertChange> taken(Alert alert, @Nullable Incident incident) {
-    Holder holder = holder(alert.kind(), incident);
+  private static Optional<AlertChange> acknowledgment(Alert alert, @Nullable Incident incident) {
+    Assignee assignee = holder(alert.kind(), incident);
     Alert.Acknowledged before = alert.acknowledged();
     return incident != null
-            && holder != null
-            && AlertTable.comesOf(incident, alert)
-            && !isNews(alert.severity(), alert.openedAt(), holder)
+            && assignee != null
+            && AlertRules.belongsTo(incident, alert)
+            && !needsOwnAcknowledgment(alert.severity(), alert.openedAt(), assignee)
             && (before == null
-                || (before.at().isBefore(holder.since())
-                    && !before.by().equals(holder.by().name())))
-        ? Optional.of(new AlertChange.Taken(alert, holder))
+                || (before.at().isBefore(assignee.since())
+                    && !before.by().equals(assignee.by().name())))
+        ? Optional.of(new AlertChange.IncidentAssigned(alert, assignee))
         : Optional.empty();
   }
 
@@ -111,12 +111,12 @@ public final class AlertEvaluator {
    * Whether an alert must notify despite the incident's assignment. A user who took the incident
    * much earlier may not know that it got worse.
    */
-  public static boolean isNews(Severity severity, Instant openedAt, Holder holder) {
-    return severity == Severity.CRITICAL && openedAt.isAfter(holder.since().plus(KNOWN));
+  public static boolean needsOwnAcknowledgment(Severity severity, Instant openedAt, Assignee assignee) {
+    return severity == Severity.CRITICAL && openedAt.isAfter(assignee.since().plus(ASSIGNMENT_WINDOW));
   }
 
-  private static @Nullable Holder holder(String kind, @Nullable Incident incident) {
-    return incident != null && AlertTable.isOfIncident(kind) ? incident.holder() : null;
+  private static @Nullable Assignee holder(String kind, @Nullable Incident incident) {
+    return incident != null && AlertRules.isOfIncident(kind) ? incident.holder() : null;
   }
 
   private boolean lasted(String key, Duration wanted, Map<String, Long> differing, long nowNanos) {
@@ -134,14 +134,14 @@ public final class AlertEvaluator {
   }
 
   /** Returns the resolve delay, also for alert kinds that this version does not know. */
-  private Duration gone(Alert alert) {
+  private Duration resolveDelay(Alert alert) {
     return kind(alert.kind())
-        .map(AlertKind::steady)
-        .filter(steady -> steady.compareTo(GONE) < 0)
-        .orElse(GONE);
+        .map(AlertRule::steady)
+        .filter(steady -> steady.compareTo(MAX_RESOLVE_DELAY) < 0)
+        .orElse(MAX_RESOLVE_DELAY);
   }
 
-  private Optional<AlertKind> kind(String id) {
+  private Optional<AlertRule> kind(String id) {
     return kinds.stream().filter(kind -> kind.id().equals(id)).findFirst();
   }
 
@@ -150,18 +150,18 @@ public final class AlertEvaluator {
     /**
      * @param holder the assignee of the related incident, or null
      */
-    record Opened(AlertKind kind, Hit hit, @Nullable Holder holder) implements AlertChange {
+    record Opened(AlertRule kind, AlertMatch hit, @Nullable Assignee holder) implements AlertChange {
       /** Opens an unacknowledged alert. */
-      public Opened(AlertKind kind, Hit hit) {
+      public Opened(AlertRule kind, AlertMatch hit) {
         this(kind, hit, null);
       }
     }
 
     /** The related incident was assigned, which acknowledges the alert. */
-    record Taken(Alert alert, Holder holder) implements AlertChange {}
+    record IncidentAssigned(Alert alert, Assignee holder) implements AlertChange {}
 
     /** The alert is still open and its summary changed. */
-    record Retold(Alert alert, String summary) implements AlertChange {}
+    record SummaryChanged(Alert alert, String summary) implements AlertChange {}
 
     record Resolved(Alert alert) implements AlertChange {}
   }

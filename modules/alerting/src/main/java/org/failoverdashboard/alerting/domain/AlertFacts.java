@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.failoverdashboard.alerting.api.Channel;
-import org.failoverdashboard.core.api.Storm;
-import org.failoverdashboard.failover.api.Appointment;
+import org.failoverdashboard.alerting.api.NotificationChannel;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.RunningObserver;
+import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record AlertFacts(
     Instant at,
-    List<WatchedCluster> clusters,
-    List<RunningObserver> observers,
-    @Nullable Storm storm,
+    List<ClusterAlertFacts> clusters,
+    List<RunningInstance> observers,
+    @Nullable MassFailure storm,
     boolean sharing,
     boolean storing,
-    List<Channel> channels,
+    List<NotificationChannel> channels,
     List<Operation> unapproved,
-    List<Appointment> calledOff,
+    List<ScheduledSwitchover> calledOff,
     Set<String> closed) {
   /** How long the alert for a missed switchover stays open. */
-  private static final Duration NEWS = Duration.ofHours(1);
+  private static final Duration MISSED_ALERT_DURATION = Duration.ofHours(1);
 
   public AlertFacts {
     clusters = List.copyOf(clusters);
@@ -54,20 +54,20 @@ public record AlertFacts(
    * Returns recently missed switchovers that were not rescheduled. Those canceled in advance are
    * excluded, because a user did that on purpose.
    */
-  public static List<Appointment> calledOff(List<Appointment> all, Instant now) {
+  public static List<ScheduledSwitchover> calledOff(List<ScheduledSwitchover> all, Instant now) {
     Set<String> setAgain =
         all.stream()
-            .filter(one -> one.state() == Appointment.State.TO_COME)
-            .map(Appointment::cluster)
+            .filter(one -> one.state() == ScheduledSwitchover.State.TO_COME)
+            .map(ScheduledSwitchover::cluster)
             .collect(Collectors.toSet());
     return all.stream()
-        .filter(one -> one.state() == Appointment.State.CALLED_OFF)
-        .filter(one -> isNews(one, now) && !setAgain.contains(one.cluster()))
+        .filter(one -> one.state() == ScheduledSwitchover.State.CALLED_OFF)
+        .filter(one -> wasRecentlyMissed(one, now) && !setAgain.contains(one.cluster()))
         .toList();
   }
 
   /** Returns each cluster's latest incident, if it is assigned, by cluster name. */
-  Map<String, Incident> inHand() {
+  Map<String, Incident> assignedIncidents() {
     return clusters.stream()
         .flatMap(watched ->
             watched.incidents().stream().max(Comparator.comparing(Incident::startedAt)).stream())
@@ -75,8 +75,8 @@ public record AlertFacts(
         .collect(Collectors.toMap(Incident::cluster, Function.identity()));
   }
 
-  private static boolean isNews(Appointment one, Instant now) {
+  private static boolean wasRecentlyMissed(ScheduledSwitchover one, Instant now) {
     Instant ended = one.endedAt();
-    return ended != null && !ended.isBefore(one.beginsAt()) && ended.plus(NEWS).isAfter(now);
+    return ended != null && !ended.isBefore(one.beginsAt()) && ended.plus(MISSED_ALERT_DURATION).isAfter(now);
   }
 }

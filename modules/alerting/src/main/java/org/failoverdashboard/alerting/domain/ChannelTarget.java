@@ -16,11 +16,11 @@ public record ChannelTarget(
   }
 
   /** Whether every recipient of this target is also a recipient of the other. */
-  public boolean isHeardBySame(ChannelTarget other) {
-    return other.hearers().containsAll(hearers());
+  public boolean addsNoRecipientsTo(ChannelTarget other) {
+    return other.recipients().containsAll(recipients());
   }
 
-  private Set<String> hearers() {
+  private Set<String> recipients() {
     return switch (type) {
       case EMAIL -> Set.copyOf(to);
       case PAGERDUTY -> Set.of(address + " " + secret);

@@ -5,18 +5,18 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.CurrentRequest;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Creates the history events for alerts, channels, routes and silences. */
 final class AlertEvents {
   private static final String SYSTEM = "system";
 
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
 
-  AlertEvents(Ids ids, Time time) {
-    this.ids = ids;
+  AlertEvents(IdGenerator idGenerator, Time time) {
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
@@ -43,7 +43,7 @@ final class AlertEvents {
 
   private DomainEvent event(
       String stream, String type, Actor by, String reason, Map<String, Object> payload) {
-    return CurrentRequest.mark(
-        new DomainEvent(ids.next(), stream, type, time.now(), by, null, reason, payload));
+    return CurrentRequest.correlate(
+        new DomainEvent(idGenerator.next(), stream, type, time.now(), by, null, reason, payload));
   }
 }

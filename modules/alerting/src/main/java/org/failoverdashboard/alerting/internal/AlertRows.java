@@ -33,7 +33,7 @@ final class AlertRows {
          order by opened_at, id\
       """;
 
-  private static final String TOLD =
+  private static final String DELIVERIES =
       """
       select alert_id, alert_channel.name, notice, first_at, last_at, in_hand, over
         from alert_told join alert_channel on alert_channel.id = channel_id
@@ -60,25 +60,25 @@ final class AlertRows {
   static List<Alert> read(Connection connection, String which, Object... arguments)
       throws SQLException {
     List<Alert> alerts = Sql.list(connection, SELECT + which, AlertRows::alert, arguments);
-    return alerts.isEmpty() ? alerts : told(connection, alerts);
+    return alerts.isEmpty() ? alerts : readDeliveries(connection, alerts);
   }
 
-  private static List<Alert> told(Connection connection, List<Alert> alerts) throws SQLException {
-    Map<UUID, List<Alert.Told>> told = new HashMap<>();
+  private static List<Alert> readDeliveries(Connection connection, List<Alert> alerts) throws SQLException {
+    Map<UUID, List<Alert.DeliveryRecord>> told = new HashMap<>();
     Sql.each(
         connection,
-        TOLD,
+        DELIVERIES,
         row ->
             told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
-                .add(told(row)),
+                .add(readDeliveries(row)),
         connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
     return alerts.stream()
-        .map(alert -> alert.with(told.getOrDefault(alert.id(), List.of())))
+        .map(alert -> alert.withDeliveries(told.getOrDefault(alert.id(), List.of())))
         .toList();
   }
 
-  private static Alert.Told told(ResultSet row) throws SQLException {
-    return new Alert.Told(
+  private static Alert.DeliveryRecord readDeliveries(ResultSet row) throws SQLException {
+    return new Alert.DeliveryRecord(
         row.getString("name"),
         row.getObject("notice", UUID.class),
         Sql.instant(row, "first_at"),

@@ -15,7 +15,7 @@ import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import org.failoverdashboard.alerting.domain.Pace;
+import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.time.Time;
@@ -32,13 +32,13 @@ public class AlertTimer {
   private static final Logger LOG = System.getLogger(AlertTimer.class.getName());
   private static final long EVERY_MS = 200;
 
-  @Inject private AlertWatch watch;
-  @Inject private Delivery delivery;
-  @Inject private AwayNotice away;
+  @Inject private AlertMonitor watch;
+  @Inject private NotificationDispatcher notificationDispatcher;
+  @Inject private ControlDatabaseOutageNotifier outageNotifier;
   @Inject private ControlDatabase database;
   @Inject private Time time;
   @Resource private TimerService timers;
-  private final Pace pace = new Pace();
+  private final AlertEvaluationSchedule schedule = new AlertEvaluationSchedule();
 
   @PostConstruct
   void start() {
@@ -49,37 +49,37 @@ public class AlertTimer {
   @Timeout
   void due() {
     long begun = time.nanoTime();
-    if (!pace.isDue(watch.isPressing(), begun)) {
+    if (!schedule.isDue(watch.isUrgent(), begun)) {
       return;
     }
     try {
-      look();
+      evaluate();
     } catch (RuntimeException unexpected) {
       LOG.log(Level.ERROR, "Alert evaluation failed and will be retried", unexpected);
     } finally {
-      pace.looked(begun, time.nanoTime());
+      schedule.recordEvaluation(begun, time.nanoTime());
     }
   }
 
-  private void look() {
+  private void evaluate() {
     if (!database.migrated()) {
       return;
     }
     ControlDatabase.Status status = database.status();
     if (status.state() == ControlDatabase.State.UNREACHABLE) {
-      away.away(status.reason());
+      outageNotifier.onUnavailable(status.reason());
       return;
     }
     try {
-      delivery.goOn();
-      boolean leads = watch.look();
+      notificationDispatcher.renewClaims();
+      boolean leads = watch.evaluate();
       if (leads) {
-        delivery.deliver();
+        notificationDispatcher.deliver();
       }
-      away.answered(leads);
+      outageNotifier.onAvailable(leads);
     } catch (ControlDatabaseException gone) {
       LOG.log(Level.DEBUG, "Alert evaluation is waiting for the control database", gone);
-      away.away("The control database is unavailable.");
+      outageNotifier.onUnavailable("The control database is unavailable.");
     }
   }
 }

@@ -11,20 +11,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.alerting.api.Alerts;
-import org.failoverdashboard.alerting.api.Channels;
-import org.failoverdashboard.alerting.domain.AlertTable;
-import org.failoverdashboard.alerting.domain.NoticeBodies;
-import org.failoverdashboard.failover.api.Observers;
-import org.failoverdashboard.history.api.incidents.IncidentNotes;
-import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.monitoring.api.sharing.Sights;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.alerting.api.AlertService;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.domain.AlertRules;
+import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.history.api.incidents.IncidentNoteService;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.network.Authorities;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Produces the CDI beans of the alerting module. */
@@ -35,15 +35,15 @@ class AlertingBeans {
 
   @Produces
   @Singleton
-  @Typed({StoredAlerts.class, Alerts.class})
+  @Typed({StoredAlerts.class, AlertService.class})
   StoredAlerts alerts(
-      Transactions transactions,
+      AlertTransactions transactions,
       ChannelRows rows,
       Inventory inventory,
       EventStore history,
-      Incidents incidents,
-      IncidentNotes notes,
-      Ids ids,
+      IncidentService incidentService,
+      IncidentNoteService notes,
+      IdGenerator idGenerator,
       Time time) {
     return new StoredAlerts(
         transactions,
@@ -51,10 +51,10 @@ class AlertingBeans {
         inventory::clusters,
         history,
         (alert, by) ->
-            incidents.running().stream()
-                .filter(incident -> AlertTable.comesOf(incident, alert))
-                .forEach(incident -> notes.take(incident.id(), by)),
-        ids,
+            incidentService.running().stream()
+                .filter(incident -> AlertRules.belongsTo(incident, alert))
+                .forEach(incident -> notes.acknowledge(incident.id(), by)),
+        idGenerator,
         time);
   }
 
@@ -64,44 +64,44 @@ class AlertingBeans {
    */
   @Produces
   @Singleton
-  NoticeSender post(
+  NotificationSender sender(
       @ConfigProperty(name = "failover.public.url") Optional<String> root,
       @ConfigProperty(name = "failover.alerts.ca.file") Optional<String> authorities,
       ObjectMapper json,
       Time time) {
-    NoticeBodies bodies = new NoticeBodies(root.orElse("").replaceFirst("/+$", ""));
-    SSLContext tls = Authorities.known(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
-    return new NoticeSender(bodies, json, tls, time);
+    NotificationFormatter bodies = new NotificationFormatter(root.orElse("").replaceFirst("/+$", ""));
+    SSLContext tls = TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
+    return new NotificationSender(bodies, json, tls, time);
   }
 
   @Produces
   @Singleton
-  @Typed({StoredChannels.class, Channels.class})
+  @Typed({StoredChannels.class, ChannelService.class})
   StoredChannels channels(
-      Transactions transactions,
+      AlertTransactions transactions,
       ChannelRows rows,
-      NoticeSender post,
+      NotificationSender post,
       EventStore history,
       Inventory inventory,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     return new StoredChannels(
-        transactions, rows, post, history, name -> inventory.cluster(name), ids, time);
+        transactions, rows, post, history, name -> inventory.cluster(name), idGenerator, time);
   }
 
   @Produces
   @Singleton
-  Delivery delivery(
-      Transactions transactions,
+  NotificationDispatcher delivery(
+      AlertTransactions transactions,
       ChannelRows rows,
-      NoticeSender post,
-      LiveState live,
+      NotificationSender post,
+      LiveClusterViews live,
       Inventory inventory,
       EventStore history,
       @ConfigProperty(name = "failover.observer") String observer,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
-    return new Delivery(
+    return new NotificationDispatcher(
         transactions,
         rows,
         post,
@@ -110,21 +110,21 @@ class AlertingBeans {
         history,
         Actor.observer(observer),
         threads,
-        ids,
+        idGenerator,
         time);
   }
 
   @Produces
   @Singleton
-  AwayNotice awayNotice(
+  ControlDatabaseOutageNotifier outageNotifier(
       StoredChannels channels,
       StoredAlerts alerts,
-      Observers observers,
-      Sights sights,
-      NoticeSender post,
-      Ids ids,
+      InstanceRegistry instanceRegistry,
+      PeerViews peerViews,
+      NotificationSender post,
+      IdGenerator idGenerator,
       Time time) {
-    return new AwayNotice(
+    return new ControlDatabaseOutageNotifier(
         leading -> {
           if (!leading) {
             // Refreshes the cache of open alerts. The leader has just done so.
@@ -132,12 +132,12 @@ class AlertingBeans {
           }
           return channels.targets(leading);
         },
-        alerts::lasting,
-        observers,
-        sights,
+        alerts::lastKnownOpen,
+        instanceRegistry,
+        peerViews,
         post,
         threads,
-        ids,
+        idGenerator,
         time);
   }
 }

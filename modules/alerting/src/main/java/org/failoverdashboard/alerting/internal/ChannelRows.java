@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.Channel;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Route;
-import org.failoverdashboard.alerting.api.Scope;
-import org.failoverdashboard.alerting.api.Silence;
+import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.AlertScope;
+import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.domain.Notice;
+import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes channels, routes, silences and delivery records in the control database. */
@@ -43,7 +43,7 @@ final class ChannelRows {
             failures = 0, trouble = null, next_try_at = null, busy_until = null\
       """;
 
-  private static final String TOLD =
+  private static final String RECORD_DELIVERY =
       """
       insert into alert_told (alert_id, channel_id, notice, first_at, last_at, in_hand, over)
       select alert.id, channel.id, ?, ?, ?, ?, ?
@@ -54,16 +54,16 @@ final class ChannelRows {
       """;
 
   /** Counts an undecryptable target as two failures, so that its alert opens immediately. */
-  private static final String CLOSED =
+  private static final String MARK_UNREADABLE =
       """
       update alert_channel set failures = greatest(failures, 2), trouble = ?, next_try_at = ?
        where id = ?\
       """;
 
-  private static final String WELL =
+  private static final String RESET_FAILURES =
       "update alert_channel set failures = 0, trouble = ?, next_try_at = null where id = ?";
 
-  private static final String UNTOLD =
+  private static final String CLEAR_DELIVERIES =
       """
       delete from alert_told
        where channel_id = ? and alert_id in (select id from alert where resolved_at is null)\
@@ -76,20 +76,20 @@ final class ChannelRows {
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
 
   private final ObjectMapper json;
-  private final Sealer sealer;
+  private final SecretCipher secretCipher;
 
   @Inject
-  ChannelRows(ObjectMapper json, Sealer sealer) {
+  ChannelRows(ObjectMapper json, SecretCipher secretCipher) {
     this.json = json;
-    this.sealer = sealer;
+    this.secretCipher = secretCipher;
   }
 
-  List<Channel> all(Connection connection) throws SQLException {
+  List<NotificationChannel> all(Connection connection) throws SQLException {
     return Sql.list(
         connection,
         CHANNELS,
         row ->
-            new Channel(
+            new NotificationChannel(
                 row.getObject("id", UUID.class),
                 row.getString("name"),
                 ChannelType.valueOf(row.getString("type")),
@@ -101,7 +101,7 @@ final class ChannelRows {
                 Sql.instantOrNull(row, "next_try_at")));
   }
 
-  Optional<Channel> find(Connection connection, String name) throws SQLException {
+  Optional<NotificationChannel> find(Connection connection, String name) throws SQLException {
     return all(connection).stream().filter(channel -> channel.name().equals(name)).findFirst();
   }
 
@@ -118,7 +118,7 @@ final class ChannelRows {
         name,
         target.type().name(),
         shown,
-        sealer.seal(id, written(target)),
+        secretCipher.encrypt(id, toJson(target)),
         now);
   }
 
@@ -128,16 +128,16 @@ final class ChannelRows {
     if (sealed == null) {
       throw new SQLException("The channel no longer exists");
     }
-    return read(sealer.open(channel, sealed), ChannelTarget.class);
+    return read(secretCipher.decrypt(channel, sealed), ChannelTarget.class);
   }
 
   /** Returns a channel's target. If it cannot be decrypted, records the error and returns empty. */
-  Optional<ChannelTarget> readable(Connection connection, Channel channel, Instant now)
+  Optional<ChannelTarget> readable(Connection connection, NotificationChannel channel, Instant now)
       throws SQLException {
     try {
       return Optional.of(target(connection, channel.id()));
     } catch (MissingSecretException closed) {
-      Sql.update(connection, CLOSED, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
+      Sql.update(connection, MARK_UNREADABLE, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
       return Optional.empty();
     }
   }
@@ -146,7 +146,7 @@ final class ChannelRows {
    * Returns a channel's target, or empty if this instance cannot decrypt it. No error is recorded,
    * because other instances may have the key.
    */
-  Optional<ChannelTarget> readableHere(Connection connection, Channel channel) throws SQLException {
+  Optional<ChannelTarget> readableHere(Connection connection, NotificationChannel channel) throws SQLException {
     try {
       return Optional.of(target(connection, channel.id()));
     } catch (MissingSecretException _) {
@@ -159,13 +159,13 @@ final class ChannelRows {
    *
    * @param trouble a message about rejected recipients, or null
    */
-  void well(Connection connection, UUID channel, @Nullable String trouble) throws SQLException {
-    Sql.update(connection, WELL, trouble, channel);
+  void resetFailures(Connection connection, UUID channel, @Nullable String trouble) throws SQLException {
+    Sql.update(connection, RESET_FAILURES, trouble, channel);
   }
 
   /** Clears the delivery records, so that new recipients are notified of all open alerts. */
-  void forgetTold(Connection connection, UUID channel) throws SQLException {
-    Sql.update(connection, UNTOLD, channel);
+  void clearDeliveries(Connection connection, UUID channel) throws SQLException {
+    Sql.update(connection, CLEAR_DELIVERIES, channel);
     Sql.update(connection, NO_MORE, channel);
   }
 
@@ -173,31 +173,31 @@ final class ChannelRows {
     return "The channel address cannot be decrypted: " + closed.getMessage();
   }
 
-  void told(
-      Connection connection, Channel channel, Notice notice, Alert alert, Instant now, boolean over)
+  void recordDelivery(
+      Connection connection, NotificationChannel channel, Notification notification, Alert alert, Instant now, boolean over)
       throws SQLException {
-    boolean inHand = notice.occasion() == Notice.Occasion.IN_HAND;
-    Sql.update(connection, TOLD, notice.id(), now, now, inHand, over, alert.id(), channel.id());
+    boolean inHand = notification.occasion() == Notification.Occasion.IN_HAND;
+    Sql.update(connection, RECORD_DELIVERY, notification.id(), now, now, inHand, over, alert.id(), channel.id());
   }
 
-  List<Route> routes(Connection connection) throws SQLException {
+  List<AlertRoute> routes(Connection connection) throws SQLException {
     String sql = "select content from alert_route order by place";
-    return Sql.list(connection, sql, row -> read(row.getString(1), Route.class));
+    return Sql.list(connection, sql, row -> read(row.getString(1), AlertRoute.class));
   }
 
-  void route(Connection connection, List<Route> routes) throws SQLException {
+  void route(Connection connection, List<AlertRoute> routes) throws SQLException {
     Sql.update(connection, "delete from alert_route");
     for (int place = 0; place < routes.size(); place++) {
       Sql.update(
           connection,
           "insert into alert_route (place, content) values (?, ?::jsonb)",
           place,
-          written(routes.get(place)));
+          toJson(routes.get(place)));
     }
   }
 
   /** Returns the silences that end after the given time. */
-  List<Silence> silences(Connection connection, Instant since) throws SQLException {
+  List<AlertSilence> silences(Connection connection, Instant since) throws SQLException {
     return Sql.list(
         connection,
         """
@@ -205,9 +205,9 @@ final class ChannelRows {
           from alert_silence where ends_at > ? order by ends_at, id\
         """,
         row ->
-            new Silence(
+            new AlertSilence(
                 row.getObject("id", UUID.class),
-                read(row.getString("matching"), Scope.class),
+                read(row.getString("matching"), AlertScope.class),
                 Sql.instant(row, "begins_at"),
                 Sql.instant(row, "ends_at"),
                 row.getString("silenced_by"),
@@ -215,7 +215,7 @@ final class ChannelRows {
         since);
   }
 
-  void silence(Connection connection, Silence silence) throws SQLException {
+  void silence(Connection connection, AlertSilence silence) throws SQLException {
     Sql.update(
         connection,
         """
@@ -224,14 +224,14 @@ final class ChannelRows {
         on conflict (id) do update set ends_at = excluded.ends_at\
         """,
         silence.id(),
-        written(silence.matching()),
+        toJson(silence.matching()),
         silence.beginsAt(),
         silence.endsAt(),
         silence.by(),
         silence.reason());
   }
 
-  String written(Object value) {
+  String toJson(Object value) {
     try {
       return json.writeValueAsString(value);
     } catch (JsonProcessingException impossible) {

@@ -21,17 +21,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
+import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 
 /** Sends notifications by HTTP POST. Redirects are not followed. */
 final class HttpSender {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final Duration LONGEST_WISH = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(10);
   private static final int REDIRECTED = 300;
-  private static final int WRONG = 400;
+  private static final int CLIENT_ERROR = 400;
   private static final int TIMED_OUT = 408;
   private static final int TOO_MANY = 429;
-  private static final int BROKEN = 500;
+  private static final int SERVER_ERROR = 500;
 
   private final HttpClient http;
   private final ObjectMapper json;
@@ -40,23 +40,23 @@ final class HttpSender {
    * @param tls defines the trusted certificates
    */
   HttpSender(ObjectMapper json, SSLContext tls) {
-    this.http = HttpClient.newBuilder().connectTimeout(PATIENCE).sslContext(tls).build();
+    this.http = HttpClient.newBuilder().connectTimeout(TIMEOUT).sslContext(tls).build();
     this.json = json;
   }
 
-  Receipt send(ChannelTarget target, Object body) throws InterruptedException {
+  DeliveryResult send(ChannelTarget target, Object body) throws InterruptedException {
     CompletableFuture<HttpResponse<Void>> sent = null;
     try {
       sent = http.sendAsync(request(target, body), BodyHandlers.discarding());
       // The request's own timeout covers only the response headers.
-      return read(sent.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+      return read(sent.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException slow) {
-      return later("The receiver did not respond within " + PATIENCE.toSeconds() + " s");
+      return later("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException failure) {
       return later(why(Objects.requireNonNullElse(failure.getCause(), failure)));
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
-      return new Receipt.Refused(
+      return new DeliveryResult.Refused(
           "The address or secret contains a character that is not valid in an HTTP request");
     } finally {
       if (sent != null) {
@@ -68,7 +68,7 @@ final class HttpSender {
   private HttpRequest request(ChannelTarget target, Object body) throws JsonProcessingException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(target.address()))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(json.writeValueAsString(body)));
     // PagerDuty expects its key in the body.
@@ -78,23 +78,23 @@ final class HttpSender {
     return request.build();
   }
 
-  private static Receipt read(HttpResponse<Void> answer) {
+  private static DeliveryResult read(HttpResponse<Void> answer) {
     int status = answer.statusCode();
     String said = "The receiver returned HTTP " + status;
     if (status < REDIRECTED) {
-      return new Receipt.Taken(said);
+      return new DeliveryResult.Delivered(said);
     }
-    if (status == TOO_MANY || status == TIMED_OUT || status >= BROKEN) {
-      return new Receipt.Later(said, wish(answer));
+    if (status == TOO_MANY || status == TIMED_OUT || status >= SERVER_ERROR) {
+      return new DeliveryResult.RetryLater(said, retryAfter(answer));
     }
-    return new Receipt.Refused(
-        status < WRONG
+    return new DeliveryResult.Refused(
+        status < CLIENT_ERROR
             ? said + ". Redirects are not followed; use the final address"
             : said + ". Check the address and the secret");
   }
 
   /** Parses a {@code Retry-After} header that is given in seconds. */
-  private static Duration wish(HttpResponse<Void> answer) {
+  private static Duration retryAfter(HttpResponse<Void> answer) {
     long seconds =
         answer
             .headers()
@@ -102,16 +102,16 @@ final class HttpSender {
             .filter(text -> text.matches("\\d{1,6}"))
             .map(Long::valueOf)
             .orElse(0L);
-    return Duration.ofSeconds(Math.min(seconds, LONGEST_WISH.toSeconds()));
+    return Duration.ofSeconds(Math.min(seconds, MAX_RETRY_AFTER.toSeconds()));
   }
 
-  private static Receipt later(String why) {
-    return new Receipt.Later(why, Duration.ZERO);
+  private static DeliveryResult later(String why) {
+    return new DeliveryResult.RetryLater(why, Duration.ZERO);
   }
 
   private static String why(Throwable failure) {
     return switch (failure) {
-      case SSLException untrusted -> Receipt.untrusted(untrusted);
+      case SSLException untrusted -> DeliveryResult.untrusted(untrusted);
       case ConnectException unknown when unknown.getCause() instanceof UnresolvedAddressException ->
           "The receiver's host name could not be resolved";
       case ConnectException _ -> "Could not connect to the receiver";

@@ -31,31 +31,31 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.domain.Notice;
-import org.failoverdashboard.alerting.domain.NoticeBodies;
-import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
+import org.failoverdashboard.alerting.domain.Notification;
+import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.jspecify.annotations.Nullable;
 
 /** Sends notifications by SMTP. Emails about the same notification form one thread. */
 final class MailSender {
   private static final Logger LOG = System.getLogger(MailSender.class.getName());
-  private static final String PATIENCE_MS = "10000";
+  private static final String TIMEOUT_MS = "10000";
 
   /**
    * The timeout for the reply to the message data. A server may relay the message before it
    * replies, so a short timeout causes duplicates. RFC 5321, 4.5.3.2.6, suggests ten minutes.
    */
-  private static final Duration TAKING = Duration.ofMinutes(2);
+  private static final Duration DATA_TIMEOUT = Duration.ofMinutes(2);
 
   private static final String UTF_8 = StandardCharsets.UTF_8.name();
   private static final String DOMAIN = "@failover-dashboard>";
 
   /** A socket factory that allows changing the read timeout of its last socket. */
-  private static final class Line extends SocketFactory {
+  private static final class TimeoutSocketFactory extends SocketFactory {
     private final SocketFactory real;
     private @Nullable Socket last;
 
-    Line(SocketFactory real) {
+    TimeoutSocketFactory(SocketFactory real) {
       this.real = real;
     }
 
@@ -96,20 +96,20 @@ final class MailSender {
   }
 
   /** An email with a fixed Message-ID, which follow-up emails refer to. */
-  private final class Letter extends MimeMessage {
+  private final class ThreadedMessage extends MimeMessage {
     private final String id;
-    private final Line line;
+    private final TimeoutSocketFactory timeoutSocketFactory;
 
-    Letter(Session session, String id, Line line) {
+    ThreadedMessage(Session session, String id, TimeoutSocketFactory timeoutSocketFactory) {
       super(session);
       this.id = id;
-      this.line = line;
+      this.timeoutSocketFactory = timeoutSocketFactory;
     }
 
     @Override
     public void writeTo(OutputStream out, String[] without) throws IOException, MessagingException {
       super.writeTo(out, without);
-      line.waitFor(taking);
+      timeoutSocketFactory.waitFor(taking);
     }
 
     @Override
@@ -118,33 +118,33 @@ final class MailSender {
     }
   }
 
-  private final NoticeBodies bodies;
+  private final NotificationFormatter bodies;
   private final SSLContext tls;
   private final Duration taking;
 
   /**
    * @param tls defines the trusted certificates
    */
-  MailSender(NoticeBodies bodies, SSLContext tls) {
-    this(bodies, tls, TAKING);
+  MailSender(NotificationFormatter bodies, SSLContext tls) {
+    this(bodies, tls, DATA_TIMEOUT);
   }
 
   /**
    * @param taking the timeout for the reply to the message data
    */
-  MailSender(NoticeBodies bodies, SSLContext tls, Duration taking) {
+  MailSender(NotificationFormatter bodies, SSLContext tls, Duration taking) {
     this.bodies = bodies;
     this.tls = tls;
     this.taking = taking;
   }
 
-  Receipt send(Notice notice, ChannelTarget target, Instant now) {
+  DeliveryResult send(Notification notification, ChannelTarget target, Instant now) {
     URI server = URI.create(target.address());
     boolean encrypted = server.getScheme().equals("smtps");
-    Line line = new Line(encrypted ? tls.getSocketFactory() : SocketFactory.getDefault());
+    TimeoutSocketFactory timeoutSocketFactory = new TimeoutSocketFactory(encrypted ? tls.getSocketFactory() : SocketFactory.getDefault());
     Properties properties = properties(server, !target.secret().isEmpty());
     properties.put(
-        "mail." + server.getScheme() + (encrypted ? ".ssl.socketFactory" : ".socketFactory"), line);
+        "mail." + server.getScheme() + (encrypted ? ".ssl.socketFactory" : ".socketFactory"), timeoutSocketFactory);
     // A fallback socket would not get the longer timeout for the message data.
     properties.setProperty("mail." + server.getScheme() + ".socketFactory.fallback", "false");
     if (encrypted) {
@@ -154,7 +154,7 @@ final class MailSender {
     }
     Session session = Session.getInstance(properties);
     try {
-      Message letter = letter(session, line, notice, target, now);
+      Message letter = message(session, timeoutSocketFactory, notification, target, now);
       Transport transport = session.getTransport(server.getScheme());
       try {
         transport.connect(
@@ -166,21 +166,21 @@ final class MailSender {
       } finally {
         close(transport);
       }
-      return new Receipt.Taken("The mail server accepted the message");
+      return new DeliveryResult.Delivered("The mail server accepted the message");
     } catch (AuthenticationFailedException wrong) {
-      return new Receipt.Refused("The mail server rejected the user name or password");
+      return new DeliveryResult.Refused("The mail server rejected the user name or password");
     } catch (SendFailedException refused) {
       if (count(refused.getValidSentAddresses()) > 0) {
         // A retry would send duplicates to the accepted recipients.
-        String said = "The mail server accepted the message, but not for " + left(refused);
+        String said = "The mail server accepted the message, but not for " + rejectedRecipients(refused);
         LOG.log(Level.WARNING, said);
-        return new Receipt.Taken(said, said);
+        return new DeliveryResult.Delivered(said, said);
       }
-      return new Receipt.Refused("The mail server rejected the message: " + firstLine(refused));
+      return new DeliveryResult.Refused("The mail server rejected the message: " + firstLine(refused));
     } catch (MessagingException failure) {
-      return new Receipt.Later(
+      return new DeliveryResult.RetryLater(
           untrusted(failure)
-              .map(Receipt::untrusted)
+              .map(DeliveryResult::untrusted)
               .orElseGet(() -> "The email could not be sent: " + firstLine(failure)),
           Duration.ZERO);
     }
@@ -206,7 +206,7 @@ final class MailSender {
     return addresses == null ? 0 : addresses.length;
   }
 
-  private static String left(SendFailedException partly) {
+  private static String rejectedRecipients(SendFailedException partly) {
     return Stream.of(partly.getInvalidAddresses(), partly.getValidUnsentAddresses())
         .filter(Objects::nonNull)
         .flatMap(Stream::of)
@@ -219,7 +219,7 @@ final class MailSender {
     String protocol = "mail." + server.getScheme() + ".";
     Properties properties = new Properties();
     for (String limit : new String[] {"connectiontimeout", "timeout", "writetimeout"}) {
-      properties.setProperty(protocol + limit, PATIENCE_MS);
+      properties.setProperty(protocol + limit, TIMEOUT_MS);
     }
     properties.setProperty(protocol + "sendpartial", "true");
     properties.setProperty(protocol + "quitwait", "false");
@@ -231,31 +231,31 @@ final class MailSender {
     return properties;
   }
 
-  private Message letter(
-      Session session, Line line, Notice notice, ChannelTarget target, Instant now)
+  private Message message(
+      Session session, TimeoutSocketFactory timeoutSocketFactory, Notification notification, ChannelTarget target, Instant now)
       throws MessagingException {
-    String thread = "<" + notice.id() + DOMAIN;
-    boolean first = notice.occasion() == Notice.Occasion.BEGUN;
-    Letter letter =
-        new Letter(
-            session, first ? thread : "<" + notice.id() + "." + now.toEpochMilli() + DOMAIN, line);
-    letter.setFrom(new InternetAddress(target.sender(), true));
-    letter.setRecipients(
+    String thread = "<" + notification.id() + DOMAIN;
+    boolean first = notification.occasion() == Notification.Occasion.BEGUN;
+    ThreadedMessage threadedMessage =
+        new ThreadedMessage(
+            session, first ? thread : "<" + notification.id() + "." + now.toEpochMilli() + DOMAIN, timeoutSocketFactory);
+    threadedMessage.setFrom(new InternetAddress(target.sender(), true));
+    threadedMessage.setRecipients(
         Message.RecipientType.TO, InternetAddress.parse(String.join(",", target.to()), true));
-    letter.setSubject(oneLine(notice.headline()), UTF_8);
-    letter.setSentDate(Date.from(now));
-    letter.setHeader("Auto-Submitted", "auto-generated");
+    threadedMessage.setSubject(oneLine(notification.headline()), UTF_8);
+    threadedMessage.setSentDate(Date.from(now));
+    threadedMessage.setHeader("Auto-Submitted", "auto-generated");
     if (!first) {
-      letter.setHeader("References", thread);
-      letter.setHeader("In-Reply-To", thread);
+      threadedMessage.setHeader("References", thread);
+      threadedMessage.setHeader("In-Reply-To", thread);
     }
     MimeBodyPart text = new MimeBodyPart();
-    text.setText(plain(notice), UTF_8);
+    text.setText(plain(notification), UTF_8);
     MimeBodyPart html = new MimeBodyPart();
-    html.setText(html(notice), UTF_8, "html");
-    letter.setContent(new MimeMultipart("alternative", text, html));
-    letter.saveChanges();
-    return letter;
+    html.setText(html(notification), UTF_8, "html");
+    threadedMessage.setContent(new MimeMultipart("alternative", text, html));
+    threadedMessage.saveChanges();
+    return threadedMessage;
   }
 
   /** Removes line breaks to prevent header injection. */
@@ -263,17 +263,17 @@ final class MailSender {
     return text.replaceAll("\\p{Cntrl}+", " ").strip();
   }
 
-  private String plain(Notice notice) {
-    String link = bodies.link(notice);
-    String text = String.join("\n\n", bodies.text(notice));
+  private String plain(Notification notification) {
+    String link = bodies.link(notification);
+    String text = String.join("\n\n", bodies.text(notification));
     return link.isEmpty() ? text + "\n" : text + "\n\n" + link + "\n";
   }
 
-  private String html(Notice notice) {
-    String link = bodies.link(notice);
+  private String html(Notification notification) {
+    String link = bodies.link(notification);
     String text =
-        bodies.text(notice).stream()
-            .map(line -> "<p>" + NoticeBodies.escaped(line) + "</p>")
+        bodies.text(notification).stream()
+            .map(line -> "<p>" + NotificationFormatter.escaped(line) + "</p>")
             .collect(Collectors.joining("\n"));
     return link.isEmpty()
         ? text

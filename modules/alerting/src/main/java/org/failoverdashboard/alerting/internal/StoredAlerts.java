@@ -13,12 +13,12 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.Alerts;
-import org.failoverdashboard.alerting.api.Silence;
+import org.failoverdashboard.alerting.api.AlertService;
+import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
-import org.failoverdashboard.alerting.domain.AlertKind.Hit;
-import org.failoverdashboard.alerting.domain.Notices;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -26,14 +26,14 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.text.Reasons;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Stores alerts in the control database. Each change and its event share one transaction. */
-final class StoredAlerts implements Alerts {
-  private static final String RETELL = "update alert set summary = ? where id = ?";
+final class StoredAlerts implements AlertService {
+  private static final String UPDATE_SUMMARY = "update alert set summary = ? where id = ?";
 
   private static final String RESOLVE =
       "update alert set resolved_at = ? where id = ? and resolved_at is null";
@@ -55,15 +55,15 @@ final class StoredAlerts implements Alerts {
   /** How often the stored silence is extended during maintenance. */
   private static final Duration RENEWED = Duration.ofSeconds(10);
 
-  private static final String IN_HAND = "assigned to the incident";
+  private static final String ASSIGNED_REASON = "assigned to the incident";
 
-  private final Transactions transactions;
+  private final AlertTransactions transactions;
   private final ChannelRows rows;
   private final Supplier<List<Cluster>> declared;
   private final EventStore history;
   private final BiConsumer<Alert, Actor> incident;
   private final AlertEvents events;
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
   private volatile List<Alert> lasting = List.of();
 
@@ -72,20 +72,20 @@ final class StoredAlerts implements Alerts {
    * @param incident assigns an alert's incident to the user who acknowledged the alert
    */
   StoredAlerts(
-      Transactions transactions,
+      AlertTransactions transactions,
       ChannelRows rows,
       Supplier<List<Cluster>> declared,
       EventStore history,
       BiConsumer<Alert, Actor> incident,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
     this.declared = declared;
     this.history = history;
     this.incident = incident;
-    this.events = new AlertEvents(ids, time);
-    this.ids = ids;
+    this.events = new AlertEvents(idGenerator, time);
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
@@ -96,7 +96,7 @@ final class StoredAlerts implements Alerts {
   }
 
   /** Returns the last known open alerts, for use while the control database is unavailable. */
-  List<Alert> lasting() {
+  List<Alert> lastKnownOpen() {
     return lasting;
   }
 
@@ -110,15 +110,15 @@ final class StoredAlerts implements Alerts {
   }
 
   @Override
-  public List<Alert> ended(int limit) {
+  public List<Alert> resolved(int limit) {
     return transactions.run(connection -> AlertRows.read(connection, AlertRows.ENDED, limit));
   }
 
   @Override
   public Alert acknowledge(UUID id, Actor by, @Nullable String reason) {
-    String why = Reasons.stripped(reason);
+    String why = ReasonValidator.stripped(reason);
     if (!why.isEmpty()) {
-      Reasons.required(why);
+      ReasonValidator.required(why);
     }
     Alert taken =
         transactions.run(connection -> {
@@ -161,7 +161,7 @@ final class StoredAlerts implements Alerts {
    * @param by the instance that evaluated the rules
    */
   void change(List<AlertChange> changes, Actor by) {
-    List<Silence> works = Notices.silences(List.of(), declared.get());
+    List<AlertSilence> works = NotificationPlanner.silences(List.of(), declared.get());
     if (changes.isEmpty() && works.isEmpty()) {
       return;
     }
@@ -170,36 +170,36 @@ final class StoredAlerts implements Alerts {
       Instant now = time.now();
       for (AlertChange change : changes) {
         switch (change) {
-          case AlertChange.Opened(var kind, Hit hit, var holder) -> {
+          case AlertChange.Opened(var kind, AlertMatch alertMatch, var assignee) -> {
             Alert alert =
                 new Alert(
-                    ids.next(),
-                    hit.subject(),
+                    idGenerator.next(),
+                    alertMatch.subject(),
                     kind.id(),
                     kind.severity(),
-                    hit.summary(),
-                    hit.cluster(),
-                    hit.region(),
-                    hit.tags(),
+                    alertMatch.summary(),
+                    alertMatch.cluster(),
+                    alertMatch.region(),
+                    alertMatch.tags(),
                     now,
                     null,
                     null,
                     List.of());
             if (AlertRows.insert(connection, alert)) {
               told.add(events.of(alert, "alert.opened", by, alert.summary()));
-              if (holder != null && !AlertEvaluator.isNews(kind.severity(), now, holder)) {
-                take(connection, alert.id(), holder.by(), now, IN_HAND);
-                told.add(acknowledged(alert, holder.by(), IN_HAND));
+              if (assignee != null && !AlertEvaluator.needsOwnAcknowledgment(kind.severity(), now, assignee)) {
+                take(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON);
+                told.add(acknowledged(alert, assignee.by(), ASSIGNED_REASON));
               }
             }
           }
-          case AlertChange.Taken(Alert alert, var holder) -> {
-            if (take(connection, alert.id(), holder.by(), now, IN_HAND) == 1) {
-              told.add(acknowledged(alert, holder.by(), IN_HAND));
+          case AlertChange.IncidentAssigned(Alert alert, var assignee) -> {
+            if (take(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON) == 1) {
+              told.add(acknowledged(alert, assignee.by(), ASSIGNED_REASON));
             }
           }
-          case AlertChange.Retold(Alert alert, String summary) ->
-              Sql.update(connection, RETELL, summary, alert.id());
+          case AlertChange.SummaryChanged(Alert alert, String summary) ->
+              Sql.update(connection, UPDATE_SUMMARY, summary, alert.id());
           case AlertChange.Resolved(Alert alert) -> {
             if (Sql.update(connection, RESOLVE, now, alert.id()) == 1) {
               told.add(events.of(alert, "alert.resolved", by, "Resolved: " + alert.summary()));
@@ -207,7 +207,7 @@ final class StoredAlerts implements Alerts {
           }
         }
       }
-      outlast(connection, works, changes, now);
+      extendMaintenanceSilences(connection, works, changes, now);
       if (!changes.isEmpty()) {
         Sql.update(connection, FORGET);
       }
@@ -219,8 +219,8 @@ final class StoredAlerts implements Alerts {
   }
 
   /** Extends maintenance silences, because the alerts that maintenance causes resolve after it. */
-  private void outlast(
-      Connection connection, List<Silence> works, List<AlertChange> changes, Instant now)
+  private void extendMaintenanceSilences(
+      Connection connection, List<AlertSilence> works, List<AlertChange> changes, Instant now)
       throws SQLException {
     if (works.isEmpty()) {
       return;
@@ -228,9 +228,9 @@ final class StoredAlerts implements Alerts {
     List<Alert> open = AlertRows.read(connection, AlertRows.OPEN);
     Set<UUID> fresh =
         rows.silences(connection, now.plus(AFTERWARDS).minus(RENEWED)).stream()
-            .map(Silence::id)
+            .map(AlertSilence::id)
             .collect(toSet());
-    for (Silence work : works) {
+    for (AlertSilence work : works) {
       boolean ends =
           changes.stream()
               .anyMatch(

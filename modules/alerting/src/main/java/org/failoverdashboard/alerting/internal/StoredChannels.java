@@ -20,24 +20,24 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
-import org.failoverdashboard.alerting.api.Channel;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Channels;
-import org.failoverdashboard.alerting.api.Channels.Hearer;
-import org.failoverdashboard.alerting.api.Route;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
+import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.alerting.api.Silence;
+import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.SilenceForm;
-import org.failoverdashboard.alerting.domain.AlertKind;
-import org.failoverdashboard.alerting.domain.AlertTable;
+import org.failoverdashboard.alerting.domain.AlertRule;
+import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.domain.Notice;
-import org.failoverdashboard.alerting.domain.Notices;
-import org.failoverdashboard.alerting.domain.RouteTable;
-import org.failoverdashboard.alerting.domain.ScopeCheck;
-import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.alerting.domain.Notification;
+import org.failoverdashboard.alerting.domain.NotificationPlanner;
+import org.failoverdashboard.alerting.domain.AlertRouter;
+import org.failoverdashboard.alerting.domain.AlertScopeValidator;
+import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -45,8 +45,8 @@ import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.text.Reasons;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -54,42 +54,42 @@ import org.jspecify.annotations.Nullable;
  * Stores channels, routes and silences in the control database. Each change and its event share one
  * transaction.
  */
-final class StoredChannels implements Channels {
+final class StoredChannels implements ChannelService {
   private static final Duration LONGEST_SILENCE = Duration.ofDays(90);
 
   /** Receivers that keep a test alert open until it is explicitly resolved. */
   private static final Set<ChannelType> ENDED_BY_HAND =
       EnumSet.of(ChannelType.PAGERDUTY, ChannelType.WEBHOOK);
 
-  private final Transactions transactions;
+  private final AlertTransactions transactions;
   private final ChannelRows rows;
-  private final NoticeSender post;
+  private final NotificationSender post;
   private final EventStore history;
   private final Function<String, Optional<Cluster>> clusters;
   private final AlertEvents events;
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
 
   StoredChannels(
-      Transactions transactions,
+      AlertTransactions transactions,
       ChannelRows rows,
-      NoticeSender post,
+      NotificationSender post,
       EventStore history,
       Function<String, Optional<Cluster>> clusters,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
     this.post = post;
     this.history = history;
     this.clusters = clusters;
-    this.events = new AlertEvents(ids, time);
-    this.ids = ids;
+    this.events = new AlertEvents(idGenerator, time);
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
   @Override
-  public List<Channel> all() {
+  public List<NotificationChannel> all() {
     return transactions.run(rows::all);
   }
 
@@ -101,7 +101,7 @@ final class StoredChannels implements Channels {
   Map<String, ChannelTarget> targets(boolean leading) {
     return transactions.run(connection -> {
       Map<String, ChannelTarget> targets = new HashMap<>();
-      for (Channel channel : rows.all(connection)) {
+      for (NotificationChannel channel : rows.all(connection)) {
         (leading
                 ? rows.readable(connection, channel, time.now())
                 : rows.readableHere(connection, channel))
@@ -112,35 +112,35 @@ final class StoredChannels implements Channels {
   }
 
   @Override
-  public Channel save(String name, @Nullable ChannelForm form, Actor by) {
-    TargetCheck.name(name);
+  public NotificationChannel save(String name, @Nullable ChannelForm form, Actor by) {
+    ChannelValidator.name(name);
     if (form == null) {
       throw new InvalidInputException("", "The request has no body. Send at least an address.");
     }
     Optional<ChannelTarget> before = transactions.run(connection -> before(connection, name));
     ChannelTarget target =
-        TargetCheck.read(before.map(it -> TargetCheck.completed(form, it)).orElse(form));
-    NoticeSender.refusal(target)
+        ChannelValidator.read(before.map(it -> ChannelValidator.completed(form, it)).orElse(form));
+    NotificationSender.refusal(target)
         .ifPresent(reason -> {
           throw new InvalidInputException("address", reason);
         });
     return transactions.run(connection -> save(connection, name, target, before, by));
   }
 
-  Channel save(
+  NotificationChannel save(
       Connection connection,
       String name,
       ChannelTarget target,
       Optional<ChannelTarget> before,
       Actor by)
       throws SQLException {
-    String shown = TargetCheck.shown(target);
-    UUID id = rows.find(connection, name).map(Channel::id).orElseGet(ids::next);
+    String shown = ChannelValidator.shown(target);
+    UUID id = rows.find(connection, name).map(NotificationChannel::id).orElseGet(idGenerator::next);
     rows.save(connection, id, name, target, shown, time.now());
-    if (before.filter(target::isHeardBySame).isEmpty()) {
-      rows.forgetTold(connection, id);
+    if (before.filter(target::addsNoRecipientsTo).isEmpty()) {
+      rows.clearDeliveries(connection, id);
     }
-    Channel saved = rows.find(connection, name).orElseThrow();
+    NotificationChannel saved = rows.find(connection, name).orElseThrow();
     history.append(
         connection,
         List.of(
@@ -153,7 +153,7 @@ final class StoredChannels implements Channels {
   }
 
   Optional<ChannelTarget> before(Connection connection, String name) throws SQLException {
-    Optional<Channel> channel = rows.find(connection, name);
+    Optional<NotificationChannel> channel = rows.find(connection, name);
     return channel.isEmpty()
         ? Optional.empty()
         : rows.readable(connection, channel.get(), time.now());
@@ -184,7 +184,7 @@ final class StoredChannels implements Channels {
   }
 
   @Override
-  public Tried test(String name, Actor by) {
+  public ChannelTestResult test(String name, Actor by) {
     UUID channel =
         transactions.run(
             connection -> rows.find(connection, name).orElseThrow(() -> unknown(name)).id());
@@ -192,7 +192,7 @@ final class StoredChannels implements Channels {
     Instant now = time.now();
     Alert nothing =
         new Alert(
-            ids.next(),
+            idGenerator.next(),
             "test",
             "test",
             Severity.WARNING,
@@ -204,49 +204,49 @@ final class StoredChannels implements Channels {
             null,
             null,
             List.of());
-    Notice begun = new Notice(ids.next(), Notice.Occasion.BEGUN, List.of(nothing));
+    Notification begun = new Notification(idGenerator.next(), Notification.Occasion.BEGUN, List.of(nothing));
     try {
-      Receipt receipt = post.send(begun, target, name);
-      if (ENDED_BY_HAND.contains(target.type()) && receipt instanceof Receipt.Taken) {
+      DeliveryResult deliveryResult = post.send(begun, target, name);
+      if (ENDED_BY_HAND.contains(target.type()) && deliveryResult instanceof DeliveryResult.Delivered) {
         Alert over = nothing.endedAt(time.now());
-        receipt =
-            post.send(new Notice(begun.id(), Notice.Occasion.OVER, List.of(over)), target, name);
+        deliveryResult =
+            post.send(new Notification(begun.id(), Notification.Occasion.OVER, List.of(over)), target, name);
       }
-      return switch (receipt) {
-        case Receipt.Taken(String said, String leftOut) -> {
+      return switch (deliveryResult) {
+        case DeliveryResult.Delivered(String said, String leftOut) -> {
           transactions.run(connection -> {
-            rows.well(connection, channel, leftOut);
+            rows.resetFailures(connection, channel, leftOut);
             return channel;
           });
-          yield new Tried(true, said);
+          yield new ChannelTestResult(true, said);
         }
-        case Receipt.Later(String why, Duration _) -> new Tried(false, why);
-        case Receipt.Refused(String why) -> new Tried(false, why);
+        case DeliveryResult.RetryLater(String why, Duration _) -> new ChannelTestResult(false, why);
+        case DeliveryResult.Refused(String why) -> new ChannelTestResult(false, why);
       };
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      return new Tried(false, "Failover Dashboard is shutting down.");
+      return new ChannelTestResult(false, "Failover Dashboard is shutting down.");
     }
   }
 
   @Override
-  public List<Route> routes() {
+  public List<AlertRoute> routes() {
     return transactions.run(rows::routes);
   }
 
   @Override
-  public List<Route> route(@Nullable List<@Nullable Route> routes, Actor by) {
+  public List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor by) {
     return transactions.run(connection -> {
       Set<String> names =
           rows.all(connection).stream()
-              .map(Channel::name)
+              .map(NotificationChannel::name)
               .collect(Collectors.toCollection(HashSet::new));
-      names.addAll(ScopeCheck.named(rows.routes(connection)));
-      return route(connection, ScopeCheck.routes(routes, names), by);
+      names.addAll(AlertScopeValidator.named(rows.routes(connection)));
+      return route(connection, AlertScopeValidator.routes(routes, names), by);
     });
   }
 
-  List<Route> route(Connection connection, List<Route> checked, Actor by) throws SQLException {
+  List<AlertRoute> route(Connection connection, List<AlertRoute> checked, Actor by) throws SQLException {
     rows.route(connection, checked);
     history.append(
         connection,
@@ -263,12 +263,12 @@ final class StoredChannels implements Channels {
   public AlertingForm export() {
     return transactions.run(connection -> {
       List<@Nullable NamedChannel> named = new ArrayList<>();
-      for (Channel channel : rows.all(connection)) {
+      for (NotificationChannel channel : rows.all(connection)) {
         before(connection, channel.name())
             .map(target -> exported(channel.name(), target))
             .ifPresent(named::add);
       }
-      List<@Nullable Route> routes = new ArrayList<>(rows.routes(connection));
+      List<@Nullable AlertRoute> routes = new ArrayList<>(rows.routes(connection));
       return new AlertingForm(named.isEmpty() ? null : named, routes.isEmpty() ? null : routes);
     });
   }
@@ -287,18 +287,18 @@ final class StoredChannels implements Channels {
   }
 
   @Override
-  public DeclaredBeside declared(AlertingForm form, boolean prune) {
-    return new DeclaredChannels(form, prune, transactions, rows, this);
+  public ImportSection prepareImport(AlertingForm form, boolean prune) {
+    return new ChannelImport(form, prune, transactions, rows, this);
   }
 
   @Override
-  public List<Hearer> hearers(@Nullable String kind, @Nullable String cluster) {
-    AlertKind row = ScopeCheck.kind(kind);
+  public List<AlertRecipient> recipients(@Nullable String kind, @Nullable String cluster) {
+    AlertRule row = AlertScopeValidator.kind(kind);
     Optional<Cluster> about = Optional.ofNullable(cluster).map(this::known);
     Instant now = time.now();
     Alert alert =
         new Alert(
-            ids.next(),
+            idGenerator.next(),
             about.map(Cluster::name).orElse("fleet"),
             row.id(),
             row.severity(),
@@ -315,21 +315,21 @@ final class StoredChannels implements Channels {
             null,
             List.of());
     return transactions.run(connection -> {
-      List<String> names = rows.all(connection).stream().map(Channel::name).toList();
-      RouteTable routeTable = RouteTable.among(Set.copyOf(names), rows.routes(connection));
-      if (row.id().equals(AlertTable.DATABASE_AWAY)) {
+      List<String> names = rows.all(connection).stream().map(NotificationChannel::name).toList();
+      AlertRouter alertRouter = AlertRouter.among(Set.copyOf(names), rows.routes(connection));
+      if (row.id().equals(AlertRules.DATABASE_AWAY)) {
         // Routes cannot be read during a control database outage.
-        return names.stream().map(name -> new Hearer(name, 0)).toList();
+        return names.stream().map(name -> new AlertRecipient(name, 0)).toList();
       }
-      if (Notices.silences(rows.silences(connection, now), about.stream().toList()).stream()
+      if (NotificationPlanner.silences(rows.silences(connection, now), about.stream().toList()).stream()
           .anyMatch(silence -> silence.covers(alert, now))) {
         return List.of();
       }
       return names.stream()
           .flatMap(name ->
-              routeTable.patience(alert, name).stream()
-                  .map(patience -> new Hearer(name, Math.toIntExact(patience.toMinutes()))))
-          .sorted(Comparator.comparing(Hearer::afterMinutes).thenComparing(Hearer::channel))
+              alertRouter.escalationDelay(alert, name).stream()
+                  .map(patience -> new AlertRecipient(name, Math.toIntExact(patience.toMinutes()))))
+          .sorted(Comparator.comparing(AlertRecipient::afterMinutes).thenComparing(AlertRecipient::channel))
           .toList();
     });
   }
@@ -341,14 +341,14 @@ final class StoredChannels implements Channels {
   }
 
   @Override
-  public List<Silence> silences() {
+  public List<AlertSilence> silences() {
     return transactions.run(connection -> rows.silences(connection, time.now())).stream()
-        .filter(Notices::isOrdered)
+        .filter(NotificationPlanner::isUserCreated)
         .toList();
   }
 
   @Override
-  public Silence silence(@Nullable SilenceForm form, Actor by) {
+  public AlertSilence silence(@Nullable SilenceForm form, Actor by) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body. Send minutes and a reason.");
     }
@@ -357,12 +357,12 @@ final class StoredChannels implements Channels {
       throw new InvalidInputException(
           "minutes", "is required: a whole number from 1 to " + LONGEST_SILENCE.toMinutes());
     }
-    String reason = Reasons.required(form.reason());
+    String reason = ReasonValidator.required(form.reason());
     Instant now = time.now();
-    Silence silence =
-        new Silence(
-            ids.next(),
-            ScopeCheck.silenced(form.matching()),
+    AlertSilence silence =
+        new AlertSilence(
+            idGenerator.next(),
+            AlertScopeValidator.silenced(form.matching()),
             now,
             now.plus(Duration.ofMinutes(minutes)),
             by.name(),

@@ -30,11 +30,11 @@ class AlertDocumentTest {
   }
 
   private static String kinds() {
-    return AlertTable.ROWS.stream().map(AlertDocumentTest::part).collect(Collectors.joining("\n"));
+    return AlertRules.ROWS.stream().map(AlertDocumentTest::part).collect(Collectors.joining("\n"));
   }
 
   /** Each has an address of its own, for links in messages. */
-  private static String part(AlertKind kind) {
+  private static String part(AlertRule kind) {
     return """
     ### %s
 

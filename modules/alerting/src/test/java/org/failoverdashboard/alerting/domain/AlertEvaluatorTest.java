@@ -10,11 +10,11 @@ import java.util.Set;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
-import org.failoverdashboard.alerting.domain.AlertKind.Hit;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incident.Holder;
+import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -26,12 +26,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AlertEvaluatorTest {
-  private final List<Hit> hits = new ArrayList<>();
+  private final List<AlertMatch> hits = new ArrayList<>();
   private final List<Alert> open = new ArrayList<>();
   private final AlertEvaluator lookout =
       new AlertEvaluator(
           List.of(
-              new AlertKind(
+              new AlertRule(
                   "slow",
                   Severity.WARNING,
                   Duration.ofSeconds(60),
@@ -42,7 +42,7 @@ class AlertEvaluatorTest {
 
   @Test
   void whatLastsLongEnoughIsAnAlertOnce() {
-    hits.add(Hit.of("orders", null, "slow"));
+    hits.add(AlertMatch.of("orders", null, "slow"));
 
     assertThat(at(0)).isEmpty();
     assertThat(at(59)).isEmpty();
@@ -63,10 +63,10 @@ class AlertEvaluatorTest {
                 Fleets.cluster(
                     "orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.STREAMING),
                 lost));
-    AlertEvaluator started = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator started = new AlertEvaluator(AlertRules.ROWS);
 
-    assertThat(started.look(seen, List.of(), 0)).isEmpty();
-    assertThat(started.look(seen, List.of(), 1)).hasSize(1);
+    assertThat(started.evaluate(seen, List.of(), 0)).isEmpty();
+    assertThat(started.evaluate(seen, List.of(), 1)).hasSize(1);
   }
 
   @Test
@@ -74,7 +74,7 @@ class AlertEvaluatorTest {
     for (int second = 0; second < 300; second += 30) {
       hits.clear();
       assertThat(at(second)).isEmpty();
-      hits.add(Hit.of("orders", null, "slow"));
+      hits.add(AlertMatch.of("orders", null, "slow"));
       assertThat(at(second + 15)).isEmpty();
     }
   }
@@ -85,7 +85,7 @@ class AlertEvaluatorTest {
 
     assertThat(at(0)).isEmpty();
     assertThat(at(30)).isEmpty();
-    hits.add(Hit.of("orders", null, "slow"));
+    hits.add(AlertMatch.of("orders", null, "slow"));
     assertThat(at(39)).isEmpty();
     hits.clear();
     assertThat(at(40)).isEmpty();
@@ -95,7 +95,7 @@ class AlertEvaluatorTest {
   /** Incidents are not read yet, and the alert would only begin again. */
   @Test
   void whoeverHasJustStartedTakesNothingForOver() {
-    AlertEvaluator started = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator started = new AlertEvaluator(AlertRules.ROWS);
     Alert refused = Fleets.alert("orders", "failover-refused", Severity.CRITICAL, 0);
 
     assertThat(changes(started, seen(null), refused, 0)).isEmpty();
@@ -105,7 +105,7 @@ class AlertEvaluatorTest {
 
   @Test
   void whatWasNotAskedIsNotOver() {
-    AlertEvaluator started = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator started = new AlertEvaluator(AlertRules.ROWS);
     Alert ends = Fleets.alert("orders", "certificate-ends", Severity.WARNING, 0);
 
     assertThat(changes(started, seen(null), ends, 0)).isEmpty();
@@ -117,12 +117,12 @@ class AlertEvaluatorTest {
   /** Nobody looks any more whether it would fail over by itself. */
   @Test
   void aClusterIsNotReadyAgainBecauseItIsPaused() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
     Alert open = Fleets.alert("orders", "not-ready", Severity.WARNING, 0);
     ClusterView orders =
         Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, PRIMARY, NodeState.STREAMING).view();
     AlertFacts paused =
-        Fleets.seen(new WatchedCluster(Fleets.paused(orders), Readiness.CLEAR, List.of()));
+        Fleets.seen(new ClusterAlertFacts(Fleets.paused(orders), Readiness.CLEAR, List.of()));
 
     assertThat(resolved(lookout, paused, open, 0)).isEmpty();
     assertThat(resolved(lookout, paused, open, 300)).isEmpty();
@@ -141,7 +141,7 @@ class AlertEvaluatorTest {
     "slower-than-usual, PRIMARY_SUSPECTED"
   })
   void whatIsWrongIsNotOverWhenThePrimaryDoesNotAnswer(String kind, Diagnosis.Kind then) {
-    AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
     Alert open = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
     AlertFacts lost = Fleets.seen(Fleets.cluster("orders", then, NodeState.DOWN, NodeState.DOWN));
 
@@ -156,7 +156,7 @@ class AlertEvaluatorTest {
   @ParameterizedTest
   @ValueSource(strings = {"no-primary", "no-standby", "standby-away", "slow-commits"})
   void whatWasWrongEndsInAClusterThatFollowsAnotherOne(String kind) {
-    AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
     Alert open = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
     AlertFacts follows =
         Fleets.seen(
@@ -170,7 +170,7 @@ class AlertEvaluatorTest {
 
   @Test
   void aStandbyHasNotCaughtUpBecauseItIsGone() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
+    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
     Alert lag =
         retold(
             Fleets.alert("orders", "lag", Severity.WARNING, 0),
@@ -188,8 +188,8 @@ class AlertEvaluatorTest {
   /** By then every region is silent to this observer: it knows less, not better. */
   @Test
   void aLostRegionIsNotBackBecauseTheOthersAreLostToo() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
-    Alert lost = Fleets.alert("region a", AlertTable.REGION_LOST, Severity.CRITICAL, 0);
+    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
+    Alert lost = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
     AlertFacts blind =
         Fleets.seen(
             Fleets.cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.DOWN, NodeState.DOWN),
@@ -204,8 +204,8 @@ class AlertEvaluatorTest {
 
   @Test
   void aLostRegionIsNotBackBecauseSomebodyWorksThere() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
-    Alert lost = Fleets.alert("region a", AlertTable.REGION_LOST, Severity.CRITICAL, 0);
+    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
+    Alert lost = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
     AlertFacts worked =
         Fleets.seen(
             Fleets.cluster(
@@ -232,27 +232,27 @@ class AlertEvaluatorTest {
     "standby-away, -60, false"
   })
   void whoeverHasAnIncidentInHandLooksAfterItsAlerts(String kind, int openedAfter, boolean theirs) {
-    Holder ann = new Holder(Actor.person("ann"), Fleets.SINCE.plusSeconds(90));
+    Assignee ann = new Assignee(Actor.person("ann"), Fleets.SINCE.plusSeconds(90));
     AlertFacts seen = held(ann);
     Alert open = Fleets.alert("orders", kind, Severity.CRITICAL, openedAfter);
 
-    List<AlertChange> changes = changes(new AlertEvaluator(AlertTable.ROWS), seen, open, 0);
+    List<AlertChange> changes = changes(new AlertEvaluator(AlertRules.ROWS), seen, open, 0);
 
-    assertThat(changes.contains(new AlertChange.Taken(open, ann))).isEqualTo(theirs);
+    assertThat(changes.contains(new AlertChange.IncidentAssigned(open, ann))).isEqualTo(theirs);
   }
 
   @Test
   void whatAnIncidentLeadsToIsInTheSameHands() {
-    Holder ann = new Holder(Actor.person("ann"), Fleets.SINCE);
+    Assignee ann = new Assignee(Actor.person("ann"), Fleets.SINCE);
 
-    assertThat(new AlertEvaluator(AlertTable.ROWS).look(held(ann), List.of(), 0))
+    assertThat(new AlertEvaluator(AlertRules.ROWS).evaluate(held(ann), List.of(), 0))
         .filteredOn(AlertChange.Opened.class::isInstance)
         .hasSize(1)
         .allMatch(change -> ann.equals(((AlertChange.Opened) change).holder()));
   }
 
   /** A cluster whose failover waits for an operator. */
-  private static AlertFacts held(Holder holder) {
+  private static AlertFacts held(Assignee assignee) {
     Incident incident =
         Fleets.incident("orders", Incident.State.BLOCKED, null, IncidentPhase.CONFIRMED);
     return Fleets.seen(
@@ -272,7 +272,7 @@ class AlertEvaluatorTest {
                 incident.phases(),
                 null,
                 null,
-                holder,
+                assignee,
                 null)));
   }
 
@@ -285,26 +285,26 @@ class AlertEvaluatorTest {
   }
 
   private static AlertFacts seen(@Nullable Readiness readiness) {
-    WatchedCluster orders =
+    ClusterAlertFacts orders =
         Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING);
-    return Fleets.seen(new WatchedCluster(orders.view(), readiness, List.of()));
+    return Fleets.seen(new ClusterAlertFacts(orders.view(), readiness, List.of()));
   }
 
   private static List<AlertChange> changes(
       AlertEvaluator lookout, AlertFacts seen, Alert open, long second) {
-    return lookout.look(seen, List.of(open), Duration.ofSeconds(second).toNanos());
+    return lookout.evaluate(seen, List.of(open), Duration.ofSeconds(second).toNanos());
   }
 
   @Test
   void newFiguresAreTold() {
     open.add(alert("slow"));
-    hits.add(Hit.of("orders", null, "slower"));
+    hits.add(AlertMatch.of("orders", null, "slower"));
 
-    assertThat(at(0)).containsExactly(new AlertChange.Retold(open.getFirst(), "slower"));
+    assertThat(at(0)).containsExactly(new AlertChange.SummaryChanged(open.getFirst(), "slower"));
   }
 
   private List<AlertChange> at(long second) {
-    return lookout.look(Fleets.seen(), open, Duration.ofSeconds(second).toNanos());
+    return lookout.evaluate(Fleets.seen(), open, Duration.ofSeconds(second).toNanos());
   }
 
   private static Alert alert(String summary) {

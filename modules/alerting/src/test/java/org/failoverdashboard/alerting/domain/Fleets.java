@@ -24,15 +24,15 @@ public final class Fleets {
 
   private Fleets() {}
 
-  static AlertFacts seen(WatchedCluster... clusters) {
+  static AlertFacts seen(ClusterAlertFacts... clusters) {
     return seen(Set.of(), clusters);
   }
 
-  static AlertFacts seen(Set<String> closed, WatchedCluster... clusters) {
+  static AlertFacts seen(Set<String> closed, ClusterAlertFacts... clusters) {
     return seen(SINCE, closed, clusters);
   }
 
-  static AlertFacts seen(Instant at, Set<String> closed, WatchedCluster... clusters) {
+  static AlertFacts seen(Instant at, Set<String> closed, ClusterAlertFacts... clusters) {
     return new AlertFacts(
         at,
         List.of(clusters),
@@ -46,14 +46,14 @@ public final class Fleets {
         closed);
   }
 
-  static WatchedCluster cluster(
+  static ClusterAlertFacts cluster(
       String name, Diagnosis.Kind kind, NodeState primary, NodeState standby) {
     return cluster(
         name, kind, node(name, 1, "a", primary, null), node(name, 2, "b", standby, Duration.ZERO));
   }
 
-  static WatchedCluster cluster(String name, Diagnosis.Kind kind, NodeView... nodes) {
-    return new WatchedCluster(
+  static ClusterAlertFacts cluster(String name, Diagnosis.Kind kind, NodeView... nodes) {
+    return new ClusterAlertFacts(
         new ClusterView(
             new ClusterId(new UUID(name.hashCode(), 0)),
             name,
@@ -73,8 +73,8 @@ public final class Fleets {
     return cluster(name, Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING).view();
   }
 
-  static WatchedCluster with(WatchedCluster cluster, Incident... incidents) {
-    return new WatchedCluster(cluster.view(), cluster.readiness(), List.of(incidents));
+  static ClusterAlertFacts with(ClusterAlertFacts cluster, Incident... incidents) {
+    return new ClusterAlertFacts(cluster.view(), cluster.readiness(), List.of(incidents));
   }
 
   static NodeView node(

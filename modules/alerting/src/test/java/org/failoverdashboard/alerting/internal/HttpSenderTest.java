@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
+import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class HttpSenderTest {
 
   private final Receiver receiver = new Receiver();
   private final HttpSender sending =
-      new HttpSender(new JsonMapper(), Authorities.known(Optional.empty(), ""));
+      new HttpSender(new JsonMapper(), TrustedCertificates.sslContext(Optional.empty(), ""));
 
   @AfterEach
   void close() {
@@ -68,7 +68,7 @@ class HttpSenderTest {
 
     assertThat(send(receiver.address()))
         .isEqualTo(
-            new Receipt.Later("The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
+            new DeliveryResult.RetryLater("The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
   }
 
   @Test
@@ -78,7 +78,7 @@ class HttpSenderTest {
 
     assertThat(send(address))
         .isInstanceOfSatisfying(
-            Receipt.Later.class,
+            DeliveryResult.RetryLater.class,
             later -> assertThat(later.why()).isEqualTo("Could not connect to the receiver"));
   }
 
@@ -87,7 +87,7 @@ class HttpSenderTest {
   void omitsInvalidSecretFromError() throws InterruptedException {
     assertThat(send(receiver.address(), "Bearer €42"))
         .isInstanceOfSatisfying(
-            Receipt.Refused.class, refused -> assertThat(refused.why()).doesNotContain("42"));
+            DeliveryResult.Refused.class, refused -> assertThat(refused.why()).doesNotContain("42"));
   }
 
   /** Slack's certificate is signed by one of those that Java knows, a company's own by itself. */
@@ -104,22 +104,22 @@ class HttpSenderTest {
       HttpSender plain = trusting(Optional.empty());
       HttpSender companys = trusting(Optional.of(company.file()));
 
-      assertThat(sent(plain, ofWorld)).isInstanceOf(Receipt.Taken.class);
+      assertThat(sent(plain, ofWorld)).isInstanceOf(DeliveryResult.Delivered.class);
       assertThat(sent(plain, ofCompany))
           .isInstanceOfSatisfying(
-              Receipt.Later.class,
+              DeliveryResult.RetryLater.class,
               later -> assertThat(later.why()).contains("set FAILOVER_ALERTS_CA_FILE"));
-      assertThat(sent(companys, ofWorld)).isInstanceOf(Receipt.Taken.class);
-      assertThat(sent(companys, ofCompany)).isInstanceOf(Receipt.Taken.class);
+      assertThat(sent(companys, ofWorld)).isInstanceOf(DeliveryResult.Delivered.class);
+      assertThat(sent(companys, ofCompany)).isInstanceOf(DeliveryResult.Delivered.class);
       assertThat(sent(trusting(Optional.of(directory.resolve("missing.pem"))), ofWorld))
-          .isInstanceOf(Receipt.Taken.class);
+          .isInstanceOf(DeliveryResult.Delivered.class);
     } finally {
       System.setProperty(TRUSTED, before);
     }
   }
 
   private static HttpSender trusting(Optional<Path> company) {
-    return new HttpSender(new JsonMapper(), Authorities.known(company, "a setting"));
+    return new HttpSender(new JsonMapper(), TrustedCertificates.sslContext(company, "a setting"));
   }
 
   private static Path known(CertificateAuthority authority, Path directory)
@@ -137,18 +137,18 @@ class HttpSenderTest {
     return file;
   }
 
-  private static Receipt sent(HttpSender sending, ServerCertificate shown)
+  private static DeliveryResult sent(HttpSender sending, ServerCertificate shown)
       throws InterruptedException {
     try (Receiver safe = Receiver.overTls(shown)) {
       return sending.send(target(safe.address(), ""), Map.of("a", 1));
     }
   }
 
-  private Receipt send(String address) throws InterruptedException {
+  private DeliveryResult send(String address) throws InterruptedException {
     return send(address, "");
   }
 
-  private Receipt send(String address, String secret) throws InterruptedException {
+  private DeliveryResult send(String address, String secret) throws InterruptedException {
     return sending.send(target(address, secret), Map.of("a", 1));
   }
 

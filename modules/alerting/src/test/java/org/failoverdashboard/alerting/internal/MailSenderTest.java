@@ -27,11 +27,11 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.domain.Notice;
-import org.failoverdashboard.alerting.domain.Notice.Occasion;
-import org.failoverdashboard.alerting.domain.NoticeBodies;
-import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
-import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.alerting.domain.Notification;
+import org.failoverdashboard.alerting.domain.Notification.Occasion;
+import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +46,7 @@ class MailSenderTest {
       new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
   private final MailSender sending =
       new MailSender(
-          new NoticeBodies("https://db.example.com"), Authorities.known(Optional.empty(), ""));
+          new NotificationFormatter("https://db.example.com"), TrustedCertificates.sslContext(Optional.empty(), ""));
 
   @BeforeEach
   void start() {
@@ -60,8 +60,8 @@ class MailSenderTest {
 
   @Test
   void threadsResolutionWithOriginalEmail() throws MessagingException, IOException {
-    assertThat(send(Occasion.BEGUN, "")).isInstanceOf(Receipt.Taken.class);
-    assertThat(send(Occasion.OVER, "")).isInstanceOf(Receipt.Taken.class);
+    assertThat(send(Occasion.BEGUN, "")).isInstanceOf(DeliveryResult.Delivered.class);
+    assertThat(send(Occasion.OVER, "")).isInstanceOf(DeliveryResult.Delivered.class);
 
     MimeMessage begun = received("Warning");
     assertThat(received("Resolved").getHeader("References")).containsExactly(begun.getMessageID());
@@ -101,7 +101,7 @@ class MailSenderTest {
   void neverSendsPasswordWithoutTls() {
     assertThat(send(Occasion.BEGUN, "secret"))
         .isInstanceOfSatisfying(
-            Receipt.Later.class, later -> assertThat(later.why()).contains("STARTTLS"));
+            DeliveryResult.RetryLater.class, later -> assertThat(later.why()).contains("STARTTLS"));
     assertThat(server.getReceivedMessages()).isEmpty();
   }
 
@@ -120,7 +120,7 @@ class MailSenderTest {
 
       assertThat(send(rude.getLocalPort(), Occasion.BEGUN, ""))
           .isEqualTo(
-              new Receipt.Taken(
+              new DeliveryResult.Delivered(
                   Objects.requireNonNullElse(leftOut, "The mail server accepted the message"),
                   leftOut));
       thread.join();
@@ -133,15 +133,15 @@ class MailSenderTest {
   void usesSeparateTimeoutForMessageData() throws IOException {
     MailSender hasty =
         new MailSender(
-            new NoticeBodies(""), Authorities.known(Optional.empty(), ""), Duration.ofMillis(50));
+            new NotificationFormatter(""), TrustedCertificates.sslContext(Optional.empty(), ""), Duration.ofMillis(50));
     List<String> heard = new CopyOnWriteArrayList<>();
     try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual().start(() -> takeButNotFor("nobody", null, slow, heard));
 
-      Receipt said =
+      DeliveryResult said =
           assertTimeout(
               Duration.ofSeconds(8), () -> send(hasty, slow.getLocalPort(), Occasion.BEGUN, ""));
-      assertThat(said).isInstanceOf(Receipt.Later.class);
+      assertThat(said).isInstanceOf(DeliveryResult.RetryLater.class);
       assertThat(heard).contains(".");
     }
   }
@@ -184,15 +184,15 @@ class MailSenderTest {
     client.getOutputStream().write((line + "\r\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  private Receipt send(Occasion occasion, String password) {
+  private DeliveryResult send(Occasion occasion, String password) {
     return send(server.getSmtp().getPort(), occasion, password);
   }
 
-  private Receipt send(int port, Occasion occasion, String password) {
+  private DeliveryResult send(int port, Occasion occasion, String password) {
     return send(sending, port, occasion, password);
   }
 
-  private Receipt send(MailSender sending, int port, Occasion occasion, String password) {
+  private DeliveryResult send(MailSender sending, int port, Occasion occasion, String password) {
     Alert alert =
         new Alert(
             new UUID(0, 1),
@@ -215,6 +215,6 @@ class MailSenderTest {
             "me@example.com",
             "me@example.com",
             List.of("ann@example.com", "bob@example.com"));
-    return sending.send(new Notice(new UUID(0, 7), occasion, List.of(alert)), target, time.now());
+    return sending.send(new Notification(new UUID(0, 7), occasion, List.of(alert)), target, time.now());
   }
 }

@@ -11,10 +11,10 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.domain.Notice;
-import org.failoverdashboard.alerting.domain.NoticeBodies;
-import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
-import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.alerting.domain.Notification;
+import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,9 +45,9 @@ class MailServerIT {
   void encryptsWithStartTlsAndImplicitTls() throws IOException {
     Optional<Path> own = Optional.of(server.certificate());
 
-    assertThat(send(server.startTls(), "secret", own)).isInstanceOf(Receipt.Taken.class);
-    assertThat(send(server.tls(), "secret", own)).isInstanceOf(Receipt.Taken.class);
-    assertThat(send(server.startTls(), "", own)).isInstanceOf(Receipt.Taken.class);
+    assertThat(send(server.startTls(), "secret", own)).isInstanceOf(DeliveryResult.Delivered.class);
+    assertThat(send(server.tls(), "secret", own)).isInstanceOf(DeliveryResult.Delivered.class);
+    assertThat(send(server.startTls(), "", own)).isInstanceOf(DeliveryResult.Delivered.class);
 
     assertThat(server.taken())
         .hasSize(3)
@@ -64,7 +64,7 @@ class MailServerIT {
     for (String address : List.of(server.startTls(), server.tls())) {
       assertThat(send(address, "", Optional.empty()))
           .isInstanceOfSatisfying(
-              Receipt.Later.class,
+              DeliveryResult.RetryLater.class,
               later -> assertThat(later.why()).contains("FAILOVER_ALERTS_CA_FILE"));
     }
     assertThat(server.taken()).hasSize(before);
@@ -73,10 +73,10 @@ class MailServerIT {
   @Test
   void reportsWrongPassword() {
     assertThat(send(server.tls(), "wrong", Optional.of(server.certificate())))
-        .isEqualTo(new Receipt.Refused("The mail server rejected the user name or password"));
+        .isEqualTo(new DeliveryResult.Refused("The mail server rejected the user name or password"));
   }
 
-  private Receipt send(String address, String password, Optional<Path> authorities) {
+  private DeliveryResult send(String address, String password, Optional<Path> authorities) {
     Alert alert =
         new Alert(
             new UUID(0, 1),
@@ -99,8 +99,8 @@ class MailServerIT {
             password.isEmpty() ? "" : "alerts",
             "alerts@example.com",
             List.of("ann@example.com"));
-    return new MailSender(new NoticeBodies(""), Authorities.known(authorities, "a setting"))
+    return new MailSender(new NotificationFormatter(""), TrustedCertificates.sslContext(authorities, "a setting"))
         .send(
-            new Notice(new UUID(0, 7), Notice.Occasion.BEGUN, List.of(alert)), target, time.now());
+            new Notification(new UUID(0, 7), Notification.Occasion.BEGUN, List.of(alert)), target, time.now());
   }
 }

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
-import org.failoverdashboard.alerting.domain.AlertKind;
-import org.failoverdashboard.alerting.domain.AlertKind.Hit;
-import org.failoverdashboard.alerting.domain.AlertTable;
-import org.failoverdashboard.history.api.incidents.Incident.Holder;
+import org.failoverdashboard.alerting.domain.AlertRule;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.alerting.domain.AlertRules;
+import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
@@ -27,7 +27,7 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.AfterAll;
@@ -43,11 +43,11 @@ class StoredAlertsIT {
   private static final Actor ANN = Actor.person("ann");
   private static final AlertChange LAG =
       new AlertChange.Opened(
-          AlertTable.ROWS.stream().filter(it -> it.id().equals("lag")).findFirst().orElseThrow(),
-          new Hit("orders", "orders", "eu-west-1", List.of("team:shop"), "7 min behind"));
+          AlertRules.ROWS.stream().filter(it -> it.id().equals("lag")).findFirst().orElseThrow(),
+          new AlertMatch("orders", "orders", "eu-west-1", List.of("team:shop"), "7 min behind"));
 
   private final SystemTime time = new SystemTime();
-  private final Ids ids = new UuidV7(time, new SecureRandom());
+  private final IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
   private final List<DomainEvent> told = new ArrayList<>();
   private final List<String> taken = new ArrayList<>();
   private ControlPostgres control;
@@ -59,12 +59,12 @@ class StoredAlertsIT {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     alerts =
         new StoredAlerts(
-            new Transactions(control.dataSource(), new ReadyDatabase()),
-            new ChannelRows(new JsonMapper(), SecretTools.sealer(key, null)),
+            new AlertTransactions(control.dataSource(), new ReadyDatabase()),
+            new ChannelRows(new JsonMapper(), SecretTools.cipher(key, null)),
             List::of,
             (_, events) -> told.addAll(events),
             (alert, by) -> taken.add(by.name() + " " + alert.key()),
-            ids,
+            idGenerator,
             time);
   }
 
@@ -95,12 +95,12 @@ class StoredAlertsIT {
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("ann already acknowledged");
 
-    alerts.change(List.of(new AlertChange.Retold(alert, "8 min behind")), OBSERVER);
+    alerts.change(List.of(new AlertChange.SummaryChanged(alert, "8 min behind")), OBSERVER);
     alerts.change(List.of(new AlertChange.Resolved(alert)), OBSERVER);
     alerts.change(List.of(new AlertChange.Resolved(alert)), OBSERVER);
 
     assertThat(alerts.open()).isEmpty();
-    assertThat(only(alerts.ended(10)).summary()).isEqualTo("8 min behind");
+    assertThat(only(alerts.resolved(10)).summary()).isEqualTo("8 min behind");
     assertThat(told)
         .extracting(DomainEvent::type)
         .containsExactly("alert.opened", "alert.acknowledged", "alert.resolved");
@@ -126,17 +126,17 @@ class StoredAlertsIT {
   /** Who says on an incident that they have it is not asked for its alerts again, nor rung up. */
   @Test
   void acknowledgesIncidentAndAlertsTogether() {
-    Holder ann = new Holder(ANN, time.now());
-    AlertKind lost = AlertTable.ROWS.getFirst();
-    Hit hit = new Hit("orders", "orders", null, List.of(), "lost");
+    Assignee ann = new Assignee(ANN, time.now());
+    AlertRule lost = AlertRules.ROWS.getFirst();
+    AlertMatch alertMatch = new AlertMatch("orders", "orders", null, List.of(), "lost");
 
-    alerts.change(List.of(new AlertChange.Opened(lost, hit, ann)), OBSERVER);
+    alerts.change(List.of(new AlertChange.Opened(lost, alertMatch, ann)), OBSERVER);
     Alert alert = only(alerts.open());
     assertThat(alert.acknowledged()).extracting(Alert.Acknowledged::by).isEqualTo("ann");
 
-    Holder bob = new Holder(Actor.person("bob"), time.now());
-    alerts.change(List.of(new AlertChange.Taken(alert, bob)), OBSERVER);
-    alerts.change(List.of(new AlertChange.Taken(alert, bob)), OBSERVER);
+    Assignee bob = new Assignee(Actor.person("bob"), time.now());
+    alerts.change(List.of(new AlertChange.IncidentAssigned(alert, bob)), OBSERVER);
+    alerts.change(List.of(new AlertChange.IncidentAssigned(alert, bob)), OBSERVER);
     assertThat(told)
         .extracting(DomainEvent::type, event -> event.actor().name())
         .containsExactly(
@@ -172,7 +172,7 @@ class StoredAlertsIT {
     alerts.change(List.of(LAG), OBSERVER);
 
     assertThat(alerts.open()).hasSize(1);
-    assertThat(alerts.ended(10)).hasSize(1);
+    assertThat(alerts.resolved(10)).hasSize(1);
   }
 
   @Test

@@ -7,13 +7,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One browser's WebSocket. It is used by the thread of its {@link SocketLoop} only. */
-final class BrowserSocket implements Frames.Sink {
+final class BrowserSocket implements FrameParser.Sink {
   private final SocketLoop loop;
   private final SocketChannel channel;
-  private final Frames frames = new Frames(this);
+  private final FrameParser frameParser = new FrameParser(this);
 
   /** Is told of every message with the time it came, in µs since 1970; null for most. */
-  private final @Nullable BiConsumer<PushMessage, Long> reader;
+  private final @Nullable BiConsumer<ReceivedPush, Long> reader;
 
   /** The last number heard; negative before the snapshot. */
   private long seq = -1;
@@ -25,7 +25,7 @@ final class BrowserSocket implements Frames.Sink {
   private volatile @Nullable String closed;
 
   BrowserSocket(
-      SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<PushMessage, Long> reader) {
+      SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<ReceivedPush, Long> reader) {
     this.loop = loop;
     this.channel = channel;
     this.reader = reader;
@@ -51,7 +51,7 @@ final class BrowserSocket implements Frames.Sink {
   }
 
   void take(ByteBuffer in) {
-    frames.take(in);
+    frameParser.take(in);
   }
 
   @Override
@@ -64,11 +64,11 @@ final class BrowserSocket implements Frames.Sink {
     frame(loop.seen().ofPacked(bytes, from, length), length);
   }
 
-  private void frame(List<PushMessage> messages, int length) {
+  private void frame(List<ReceivedPush> messages, int length) {
     FrameCounts tally = loop.tally();
     tally.frames++;
     tally.bytes += length;
-    for (PushMessage pushed : messages) {
+    for (ReceivedPush pushed : messages) {
       heard(pushed, tally);
       if (reader != null) {
         reader.accept(pushed, loop.nowMicros());
@@ -81,7 +81,7 @@ final class BrowserSocket implements Frames.Sink {
     closed = why;
   }
 
-  private void heard(PushMessage pushed, FrameCounts tally) {
+  private void heard(ReceivedPush pushed, FrameCounts tally) {
     switch (pushed.type()) {
       case "snapshot" -> snapshot(pushed);
       case "part" -> joined |= --missingParts == 0;
@@ -96,19 +96,19 @@ final class BrowserSocket implements Frames.Sink {
   }
 
   /** It may replace all that waited; after the first one that is for the slow only. */
-  private void snapshot(PushMessage pushed) {
+  private void snapshot(ReceivedPush pushed) {
     seq = pushed.seq();
     missingParts = pushed.body().path("parts").asInt();
     joined |= missingParts == 0;
   }
 
-  private void unnumbered(PushMessage pushed, FrameCounts tally) {
+  private void unnumbered(ReceivedPush pushed, FrameCounts tally) {
     tally.numbers++;
     tally.lost += Math.max(0, pushed.seq() - seq);
     seq = Math.max(seq, pushed.seq());
   }
 
-  private void change(PushMessage pushed, FrameCounts tally) {
+  private void change(ReceivedPush pushed, FrameCounts tally) {
     if (pushed.seq() <= seq) {
       tally.disordered++;
       return;

@@ -27,7 +27,7 @@ final class SocketLoop implements AutoCloseable {
   private final Selector selector;
   private final Time time;
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
-  private final SeenFrames seen = new SeenFrames();
+  private final ParsedFrameCache seen = new ParsedFrameCache();
   private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
   private FrameCounts tally = new FrameCounts();
   private long nowMicros;
@@ -52,7 +52,7 @@ final class SocketLoop implements AutoCloseable {
     return tally;
   }
 
-  SeenFrames seen() {
+  ParsedFrameCache seen() {
     return seen;
   }
 

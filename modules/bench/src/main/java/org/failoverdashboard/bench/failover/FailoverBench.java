@@ -6,17 +6,17 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.bench.failover.FailoverResult.Run;
+import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.network.Latency;
+import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.lab.writers.LocalWriters;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
@@ -36,34 +36,34 @@ public final class FailoverBench {
   private static final Duration LOCAL_PATIENCE = Duration.ofSeconds(2);
 
   private final FailoverSettings settings;
-  private final Environment environment;
+  private final CommandContext commandContext;
 
-  private FailoverBench(FailoverSettings settings, Environment environment) {
+  private FailoverBench(FailoverSettings settings, CommandContext commandContext) {
     this.settings = settings;
-    this.environment = environment;
+    this.commandContext = commandContext;
   }
 
-  public static void run(List<String> arguments, Environment environment) {
-    new FailoverBench(FailoverSettings.parse(arguments), environment).measure();
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    new FailoverBench(FailoverSettings.parse(arguments), commandContext).measure();
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(environment.repository(), "bench");
-    StateDirectory.takeEmpty(directory, "A benchmark");
-    LabProgram.Options options =
-        LabProgram.Options.onFreePorts(
-            environment.repository(), directory, environment.variables());
-    LabProgram system = LabProgram.starting(options, environment.time());
-    Ending.closes("end-bench", system::close);
-    Console console = environment.console();
+    Path directory = StateDirectory.of(commandContext.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    LabDashboard.Options options =
+        LabDashboard.Options.onFreePorts(
+            commandContext.repository(), directory, commandContext.variables());
+    LabDashboard system = LabDashboard.starting(options, commandContext.time());
+    ShutdownHook.register("end-bench", system::close);
+    CliConsole console = commandContext.console();
     console.step("Starting Failover Dashboard and three servers", () -> bringUp(system, directory));
     measure(system);
   }
 
   /** A kill, the main job, has a place of its own as well. */
-  private Path write(Scenario scenario, FailoverResult result) {
-    Path directory = environment.repository().resolve("target/bench");
-    if (scenario == Scenario.KILL) {
+  private Path write(FailoverScenario scenario, FailoverBenchResult result) {
+    Path directory = commandContext.repository().resolve("target/bench");
+    if (scenario == FailoverScenario.KILL) {
       result.write(directory.resolve("failover.json"));
     }
     Path file = directory.resolve(settings.file(scenario));
@@ -71,7 +71,7 @@ public final class FailoverBench {
     return file;
   }
 
-  private void bringUp(LabProgram system, Path directory) {
+  private void bringUp(LabDashboard system, Path directory) {
     Path place = directory.resolve("bench");
     LabSpec spec =
         settings.sync()
@@ -81,36 +81,36 @@ public final class FailoverBench {
     system.startLab(
         List.of(networked.with(settings.server()).walSegmentsOf(settings.walSegmentMegabytes())));
     if (settings.latency()) {
-      Latency.apply(cluster(system), DemoTopology.OBSERVER_REGION);
+      RegionLatency.apply(cluster(system), DemoTopology.OBSERVER_REGION);
     }
     system.awaitReady();
     system.importInventory(this::withoutCoolDown);
     system.awaitHealthy();
   }
 
-  private void measure(LabProgram system) {
+  private void measure(LabDashboard system) {
     LabCluster cluster = cluster(system);
     try (LabWriter writer =
-            LabWriter.start(cluster, WRITE_EVERY, settings.patience(), environment.time());
+            LabWriter.start(cluster, WRITE_EVERY, settings.patience(), commandContext.time());
         LocalWriters local =
-            LocalWriters.start(cluster, LOCAL_EVERY, LOCAL_PATIENCE, environment.time())) {
+            LocalWriters.start(cluster, LOCAL_EVERY, LOCAL_PATIENCE, commandContext.time())) {
       settle();
-      for (Scenario scenario : settings.scenarios()) {
+      for (FailoverScenario scenario : settings.scenarios()) {
         FailoverTrial trial =
-            new FailoverTrial(scenario, system, cluster, writer, local, environment);
+            new FailoverTrial(scenario, system, cluster, writer, local, commandContext);
         tell(scenario, runs(trial, cluster, scenario));
       }
     }
   }
 
-  private FailoverResult runs(FailoverTrial trial, LabCluster cluster, Scenario scenario) {
+  private FailoverBenchResult runs(FailoverTrial trial, LabCluster cluster, FailoverScenario scenario) {
     List<Run> runs = new ArrayList<>();
     for (int number = 1; number <= settings.runs(); number++) {
       Run run = trial.run();
       runs.add(run);
-      environment.console().say(scenario.word() + " " + run.line(number));
+      commandContext.console().print(scenario.word() + " " + run.line(number));
     }
-    return new FailoverResult(
+    return new FailoverBenchResult(
         scenario.word(),
         word(settings.sync()),
         word(settings.latency()),
@@ -120,11 +120,11 @@ public final class FailoverBench {
         runs);
   }
 
-  private void tell(Scenario scenario, FailoverResult result) {
+  private void tell(FailoverScenario scenario, FailoverBenchResult result) {
     Path file = write(scenario, result);
-    Console console = environment.console();
-    console.say("");
-    console.say(
+    CliConsole console = commandContext.console();
+    console.print("");
+    console.print(
         "%d failovers (%s) on PostgreSQL %s, synchronous replication %s, latency between regions %s, proxies %s, WAL segments of %d MiB"
             .formatted(
                 settings.runs(),
@@ -134,17 +134,17 @@ public final class FailoverBench {
                 result.latency(),
                 result.proxies(),
                 result.walSegmentMb()));
-    console.say(result.table());
-    console.say("Written to " + file);
+    console.print(result.table());
+    console.print("Written to " + file);
   }
 
   /** A program that has just started still compiles itself, and takes two cores for it. */
   private void settle() {
-    environment
+    commandContext
         .console()
         .step(
             "Warming up for " + settings.settle().toSeconds() + " s",
-            () -> environment.pause(settings.settle()));
+            () -> commandContext.pause(settings.settle()));
   }
 
   /** The next failover follows a few seconds after the one before; no row may be too many. */
@@ -153,7 +153,7 @@ public final class FailoverBench {
     // A silent primary of an asynchronous cluster is replaced only where its owner wants it so.
     String whenSilent = settings.sync() ? null : "fail_over";
     PolicyForm policy =
-        PolicyForm.losing(maxLoss, 0L, 0L)
+        PolicyForm.fastest(maxLoss, 0L, 0L)
             .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent)
             .with(PolicyField.PROFILE, settings.profile().word());
     return withPolicy(inventory, policy);
@@ -169,7 +169,7 @@ public final class FailoverBench {
             .toList());
   }
 
-  private static LabCluster cluster(LabProgram system) {
+  private static LabCluster cluster(LabDashboard system) {
     return system.lab().clusters().getFirst();
   }
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.launcher.Arguments;
+import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 
@@ -23,7 +23,7 @@ record FailoverSettings(
     boolean latency,
     boolean proxies,
     Duration settle,
-    List<Scenario> scenarios,
+    List<FailoverScenario> scenarios,
     int walSegmentMegabytes,
     Map<String, String> server,
     TimingProfile profile) {
@@ -40,11 +40,11 @@ record FailoverSettings(
           "wal-segment-mb");
 
   static FailoverSettings parse(List<String> arguments) {
-    Arguments parsed = Arguments.parse(arguments, OPTIONS);
-    List<Scenario> scenarios =
-        Stream.of(parsed.option("scenario", "kill").split(",")).map(Scenario::of).toList();
+    CliArguments parsed = CliArguments.parse(arguments, OPTIONS);
+    List<FailoverScenario> scenarios =
+        Stream.of(parsed.option("scenario", "kill").split(",")).map(FailoverScenario::of).toList();
     boolean latency = parsed.isOn("latency", false);
-    boolean needsProxies = latency || scenarios.stream().anyMatch(Scenario::needsProxies);
+    boolean needsProxies = latency || scenarios.stream().anyMatch(FailoverScenario::needsProxies);
     boolean proxies = parsed.isOn("proxies", needsProxies);
     if (needsProxies && !proxies) {
       throw new LauncherException(
@@ -74,7 +74,7 @@ record FailoverSettings(
     return latency ? Duration.ofSeconds(1) : Duration.ofMillis(250);
   }
 
-  String file(Scenario scenario) {
+  String file(FailoverScenario scenario) {
     return "failover-" + scenario.word() + "-" + (sync ? "sync" : "async") + ".json";
   }
 }

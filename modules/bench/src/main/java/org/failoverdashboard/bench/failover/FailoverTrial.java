@@ -14,15 +14,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.failoverdashboard.bench.failover.FailoverResult.Run;
+import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
-import org.failoverdashboard.lab.writers.Gap;
+import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.lab.writers.LocalWriters;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -37,41 +37,41 @@ final class FailoverTrial {
   /** How long after its successor's first commit the old primary is freed again. */
   private static final Duration FREED_AFTER = Duration.ofSeconds(3);
 
-  private final Scenario scenario;
-  private final LabProgram system;
+  private final FailoverScenario scenario;
+  private final LabDashboard system;
   private final LabCluster cluster;
   private final LabWriter writer;
   private final LocalWriters local;
-  private final Environment environment;
+  private final CommandContext commandContext;
   private final Time time;
   private final Set<Long> lostBefore = new HashSet<>();
 
   FailoverTrial(
-      Scenario scenario,
-      LabProgram system,
+      FailoverScenario scenario,
+      LabDashboard system,
       LabCluster cluster,
       LabWriter writer,
       LocalWriters local,
-      Environment environment) {
+      CommandContext commandContext) {
     this.scenario = scenario;
     this.system = system;
     this.cluster = cluster;
     this.writer = writer;
     this.local = local;
-    this.environment = environment;
-    this.time = environment.time();
+    this.commandContext = commandContext;
+    this.time = commandContext.time();
   }
 
   Run run() {
     LabNode primary = calmPrimary();
     lostBefore.addAll(lostOn(primary));
-    Scenario.Target target = new Scenario.Target(cluster.name(), primary, system.client());
+    FailoverScenario.Target target = new FailoverScenario.Target(cluster.name(), primary, system.client());
     long beforeNanos = time.nanoTime();
     Instant struckAt = time.now();
     scenario.strike(target);
     await("writes on another node", () -> laterCommit(beforeNanos, primary));
     if (scenario.isUndone()) {
-      environment.pause(FREED_AFTER);
+      commandContext.pause(FREED_AFTER);
       scenario.undo(target);
     }
     JsonNode incident = await("the end of the incident", () -> ended(struckAt, primary));
@@ -86,7 +86,7 @@ final class FailoverTrial {
 
   private Run measured(
       JsonNode incident, LabNode primary, LabNode successor, Instant struckAt, long beforeNanos) {
-    Gap gap = writer.longestGapSince(beforeNanos - CALM.toNanos() / 2).orElseThrow();
+    CommitGap gap = writer.longestGapSince(beforeNanos - CALM.toNanos() / 2).orElseThrow();
     Map<String, Double> phases = phases(incident);
     List<AcknowledgedCommit> since =
         Stream.concat(writer.acknowledged().stream(), local.acknowledged().stream())
@@ -108,7 +108,7 @@ final class FailoverTrial {
     if (!cluster.awaitStreaming(primary)) {
       throw new LauncherException("The standbys of " + primary.name() + " do not stream in time.");
     }
-    environment.pause(CALM);
+    commandContext.pause(CALM);
     return primary;
   }
 
@@ -179,7 +179,7 @@ final class FailoverTrial {
       if (found.isPresent()) {
         return found.get();
       }
-      environment.pause(POLL);
+      commandContext.pause(POLL);
     }
     throw new LauncherException(
         "Timed out after "

@@ -19,14 +19,14 @@ import org.failoverdashboard.bench.failover.RegionResult.Outage;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.ProgramClient.Answer;
+import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
@@ -54,39 +54,39 @@ public final class RegionBench {
 
   private final int clusters;
   private final Duration settle;
-  private final Environment environment;
+  private final CommandContext commandContext;
 
-  private RegionBench(int clusters, Duration settle, Environment environment) {
+  private RegionBench(int clusters, Duration settle, CommandContext commandContext) {
     this.clusters = clusters;
     this.settle = settle;
-    this.environment = environment;
+    this.commandContext = commandContext;
   }
 
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed = Arguments.parse(arguments, Set.of("clusters", "settle"));
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("clusters", "settle"));
     new RegionBench(
             parsed.count("clusters", 12),
             Duration.ofSeconds(parsed.count("settle", 30)),
-            environment)
+            commandContext)
         .measure();
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(environment.repository(), "bench");
-    StateDirectory.takeEmpty(directory, "A benchmark");
-    LabProgram system =
-        LabProgram.starting(
-            LabProgram.Options.onFreePorts(
-                environment.repository(), directory, environment.variables()),
-            environment.time());
-    Ending.closes("end-bench", system::close);
-    Console console = environment.console();
+    Path directory = StateDirectory.of(commandContext.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    LabDashboard system =
+        LabDashboard.starting(
+            LabDashboard.Options.onFreePorts(
+                commandContext.repository(), directory, commandContext.variables()),
+            commandContext.time());
+    ShutdownHook.register("end-bench", system::close);
+    CliConsole console = commandContext.console();
     console.step(
         "Starting Failover Dashboard and " + clusters + " clusters of two servers",
         () -> bringUp(system, directory));
     Map<LabCluster, LabWriter> writers = new LinkedHashMap<>();
     system.lab().clusters().forEach(cluster -> writers.put(cluster, writer(cluster)));
-    console.step("Warming up", () -> environment.pause(settle));
+    console.step("Warming up", () -> commandContext.pause(settle));
     List<Event> events = new ArrayList<>();
     try {
       events.add(event("emptied", system, writers, () -> order(system, "evacuate"), false));
@@ -96,10 +96,10 @@ public final class RegionBench {
       writers.values().forEach(LabWriter::close);
     }
     RegionResult result = new RegionResult(clusters, events);
-    Path file = environment.repository().resolve("target/bench/region.json");
+    Path file = commandContext.repository().resolve("target/bench/region.json");
     ResultFile.write(file, result);
-    console.say(result.table());
-    console.say("Written to " + file);
+    console.print(result.table());
+    console.print("Written to " + file);
     List<String> missed = result.missed();
     if (!missed.isEmpty()) {
       throw new LauncherException(String.join(" ", missed));
@@ -107,10 +107,10 @@ public final class RegionBench {
   }
 
   private LabWriter writer(LabCluster cluster) {
-    return LabWriter.start(cluster, WRITE_EVERY, PATIENCE, environment.time());
+    return LabWriter.start(cluster, WRITE_EVERY, PATIENCE, commandContext.time());
   }
 
-  private void bringUp(LabProgram system, Path directory) {
+  private void bringUp(LabDashboard system, Path directory) {
     List<LabSpec> specs = new ArrayList<>();
     for (int number = 1; number <= clusters; number++) {
       String name = "c%02d".formatted(number);
@@ -126,7 +126,7 @@ public final class RegionBench {
 
   /** One event follows the other. */
   private static InventoryForm withoutCoolDown(InventoryForm inventory) {
-    PolicyForm policy = PolicyForm.losing(DemoTopology.CATALOG_MAX_LOSS_BYTES, 0L, 0L);
+    PolicyForm policy = PolicyForm.fastest(DemoTopology.CATALOG_MAX_LOSS_BYTES, 0L, 0L);
     return FailoverBench.withPolicy(inventory, policy);
   }
 
@@ -137,14 +137,14 @@ public final class RegionBench {
    */
   private Event event(
       String what,
-      LabProgram system,
+      LabDashboard system,
       Map<LabCluster, LabWriter> writers,
       Runnable happens,
       boolean home) {
     await("every cluster to be healthy again", () -> isCalm(system));
-    environment.pause(CALM);
-    long before = environment.time().nanoTime();
-    Instant begun = environment.time().now();
+    commandContext.pause(CALM);
+    long before = commandContext.time().nanoTime();
+    Instant begun = commandContext.time().now();
     happens.run();
     writers.forEach((cluster, writer) ->
         await(
@@ -157,12 +157,12 @@ public final class RegionBench {
         outages.add(
             outage(cluster, writer, before, home, phases.getOrDefault(cluster.name(), Map.of()))));
     Event event = new Event(what, outages);
-    environment.console().say(event.line());
+    commandContext.console().print(event.line());
     return event;
   }
 
   /** Of each cluster that takes writes again, by its newest incident since then. */
-  private static Map<String, Map<String, Double>> phases(LabProgram system, Instant since) {
+  private static Map<String, Map<String, Double>> phases(LabDashboard system, Instant since) {
     Map<String, Map<String, Double>> phases = new HashMap<>();
     for (JsonNode incident : system.client().get("/api/v1/incidents?limit=1000").path("items")) {
       Map<String, Double> reached = FailoverTrial.phases(incident);
@@ -175,7 +175,7 @@ public final class RegionBench {
   }
 
   /** Old primaries are copied anew, many at once: that takes its time. */
-  private static boolean isCalm(LabProgram system) {
+  private static boolean isCalm(LabDashboard system) {
     boolean ended =
         system
             .client()
@@ -233,7 +233,7 @@ public final class RegionBench {
         / 1e6;
   }
 
-  private static void order(LabProgram system, String what) {
+  private static void order(LabDashboard system, String what) {
     Answer answer =
         system
             .client()
@@ -249,7 +249,7 @@ public final class RegionBench {
   }
 
   /** All its hosts lose power at once. */
-  private static void lose(LabProgram system) {
+  private static void lose(LabDashboard system) {
     List<CompletableFuture<Void>> kills =
         system.lab().clusters().stream()
             .flatMap(cluster -> cluster.nodes().stream())
@@ -260,7 +260,7 @@ public final class RegionBench {
   }
 
   private void await(String what, BooleanSupplier happened) {
-    if (!environment.await(LIMIT, POLL, happened)) {
+    if (!commandContext.await(LIMIT, POLL, happened)) {
       throw new LauncherException(
           "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
     }

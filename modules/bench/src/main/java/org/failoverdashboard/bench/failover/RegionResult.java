@@ -49,7 +49,7 @@ record RegionResult(int clusters, List<Event> events) {
           .formatted(
               what,
               outages.size(),
-              FailoverResult.percentile(without, 0.5),
+              FailoverBenchResult.percentile(without, 0.5),
               worst(Outage::withoutWritesMs),
               lostRows());
     }
@@ -120,7 +120,7 @@ record RegionResult(int clusters, List<Event> events) {
           ROW.formatted(
               event.what(),
               Math.round(without[0]),
-              Math.round(FailoverResult.percentile(without, 0.5)),
+              Math.round(FailoverBenchResult.percentile(without, 0.5)),
               Math.round(event.worst(Outage::withoutWritesMs)),
               Math.round(event.worst(Outage::otherwiseMs)),
               Math.round(event.worst(Outage::servedAfterMs)),

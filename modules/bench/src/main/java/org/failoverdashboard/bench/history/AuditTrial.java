@@ -10,11 +10,11 @@ import java.util.SplittableRandom;
 import javax.sql.DataSource;
 import org.failoverdashboard.bench.history.BenchSql.Work;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.audit.Audit;
+import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
@@ -48,21 +48,21 @@ final class AuditTrial {
 
   private final BenchSql sql;
   private final StandaloneHistory history;
-  private final Audit audit;
-  private final Environment environment;
+  private final AuditLog auditLog;
+  private final CommandContext commandContext;
   private final ReportTrial reports;
   private final SplittableRandom random = new SplittableRandom(5);
 
-  AuditTrial(DataSource control, Environment environment) {
+  AuditTrial(DataSource control, CommandContext commandContext) {
     this.sql = new BenchSql(control);
-    this.history = new StandaloneHistory(control, "bench", environment.time());
-    this.audit = history.audit();
-    this.environment = environment;
-    this.reports = new ReportTrial(control, environment);
+    this.history = new StandaloneHistory(control, "bench", commandContext.time());
+    this.auditLog = history.audit();
+    this.commandContext = commandContext;
+    this.reports = new ReportTrial(control, commandContext);
   }
 
   AuditResult run(int events) throws SQLException {
-    environment.console().step("Filling %,d events".formatted(events), () -> fill(events));
+    commandContext.console().step("Filling %,d events".formatted(events), () -> fill(events));
     reports.fill();
     Instant begin = Instant.parse("2026-01-01T00:00:00Z");
     List<HistoryResult.ReadTimes> readings =
@@ -102,7 +102,7 @@ final class AuditTrial {
   private List<RecordedEvent> page(
       @Nullable String actor, @Nullable String object, @Nullable String text) {
     List<String> words = text == null ? List.of() : AuditQuery.words(text);
-    return audit.page(new AuditQuery(actor, object, null, null, words), null, PAGE);
+    return auditLog.page(new AuditQuery(actor, object, null, null, words), null, PAGE);
   }
 
   /** From one of the events on, which stands in it. */
@@ -116,13 +116,13 @@ final class AuditTrial {
 
   private List<RecordedEvent> day(Instant begin, int events) {
     Instant from = begin.plusSeconds(random.nextLong((long) events * SECONDS_APART));
-    return audit.page(
+    return auditLog.page(
         new AuditQuery(null, null, from, from.plus(Duration.ofDays(1)), List.of()), null, PAGE);
   }
 
   private List<RecordedEvent> old(Instant begin, int events) {
     Instant at = begin.plusSeconds(random.nextLong((long) events * SECONDS_APART));
-    return audit.page(
+    return auditLog.page(
         new AuditQuery(null, null, null, null, AuditQuery.words(word(3))),
         new AuditCursor(at, Long.MAX_VALUE),
         PAGE);
@@ -134,7 +134,7 @@ final class AuditTrial {
   }
 
   private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-    return HistoryResult.ReadTimes.of(what, environment.time(), work);
+    return HistoryResult.ReadTimes.of(what, commandContext.time(), work);
   }
 
   /**

@@ -13,16 +13,16 @@ import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.history.AuditTrial.AuditResult;
-import org.failoverdashboard.bench.kills.KillsResult;
-import org.failoverdashboard.bench.kills.ProgramKills;
+import org.failoverdashboard.bench.kills.CrashTrialResult;
+import org.failoverdashboard.bench.kills.InstanceCrashTrial;
 import org.failoverdashboard.embedded.DiskSpace;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
@@ -43,9 +43,9 @@ public final class HistoryBench {
 
   private HistoryBench() {}
 
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed =
-        Arguments.parse(
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed =
+        CliArguments.parse(
             arguments,
             Set.of("seconds", "days", "nodes", "events", "samples", "kills", "seed", "audit"));
     if (!parsed.words().isEmpty()) {
@@ -54,21 +54,21 @@ public final class HistoryBench {
               + " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
               + " ./failover bench history --kills N [--seed N].");
     }
-    Path directory = StateDirectory.of(environment.repository(), "bench-history");
-    StateDirectory.takeEmpty(directory, "The benchmark of history");
+    Path directory = StateDirectory.of(commandContext.repository(), "bench-history");
+    StateDirectory.lockAndClear(directory, "The benchmark of history");
     DiskSpace.require(directory, MEGABYTES, "The benchmark of history");
     if (parsed.options().containsKey("kills")) {
-      kill(parsed, directory, environment);
+      kill(parsed, directory, commandContext);
       return;
     }
     if (parsed.options().containsKey("audit")) {
-      audit(parsed, directory, environment);
+      audit(parsed, directory, commandContext);
       return;
     }
-    writeAndRead(parsed, directory, environment);
+    writeAndRead(parsed, directory, commandContext);
   }
 
-  private static void writeAndRead(Arguments parsed, Path directory, Environment environment) {
+  private static void writeAndRead(CliArguments parsed, Path directory, CommandContext commandContext) {
     HistoryTrial.Size size =
         new HistoryTrial.Size(
             Duration.ofSeconds(parsed.count("seconds", 60)),
@@ -81,9 +81,9 @@ public final class HistoryBench {
     HistoryResult result =
         in(
             directory,
-            environment,
-            control -> new HistoryTrial(control, size, environment).run(days));
-    written("history", result, result.table(), environment);
+            commandContext,
+            control -> new HistoryTrial(control, size, commandContext).run(days));
+    written("history", result, result.table(), commandContext);
     refuseSlow(result.met());
   }
 
@@ -93,32 +93,32 @@ public final class HistoryBench {
     }
   }
 
-  private static void written(String name, Object result, String table, Environment environment) {
-    Path file = environment.repository().resolve("target/bench/" + name + ".json");
+  private static void written(String name, Object result, String table, CommandContext commandContext) {
+    Path file = commandContext.repository().resolve("target/bench/" + name + ".json");
     ResultFile.write(file, result);
-    environment.console().say("\n" + table + "\nWritten to " + file);
+    commandContext.console().print("\n" + table + "\nWritten to " + file);
   }
 
-  private static void audit(Arguments parsed, Path directory, Environment environment) {
+  private static void audit(CliArguments parsed, Path directory, CommandContext commandContext) {
     int events = parsed.count("audit", 1_000_000);
     DiskSpace.require(
         directory, MEGABYTES + (long) events * BYTES_OF_EVENT / MEGABYTE, "The benchmark of audit");
     AuditResult audit =
-        in(directory, environment, control -> new AuditTrial(control, environment).run(events));
-    written("history-audit", audit, audit.table(), environment);
+        in(directory, commandContext, control -> new AuditTrial(control, commandContext).run(events));
+    written("history-audit", audit, audit.table(), commandContext);
     refuseSlow(audit.met());
   }
 
-  private static void kill(Arguments parsed, Path directory, Environment environment) {
+  private static void kill(CliArguments parsed, Path directory, CommandContext commandContext) {
     int kills = parsed.count("kills", 50);
     int seed = parsed.count("seed", 1);
-    KillsResult killed =
-        environment
+    CrashTrialResult killed =
+        commandContext
             .console()
-            .make(
+            .stepWithResult(
                 "Killing " + kills + " times",
-                () -> new ProgramKills(directory, seed, environment).run(kills));
-    written("history-kills", killed, killed.table(), environment);
+                () -> new InstanceCrashTrial(directory, seed, commandContext).run(kills));
+    written("history-kills", killed, killed.table(), commandContext);
     if (!killed.kept()) {
       throw new LauncherException("The durability check failed.");
     }
@@ -128,15 +128,15 @@ public final class HistoryBench {
     T measure(DataSource control) throws SQLException;
   }
 
-  private static <T> T in(Path directory, Environment environment, Measuring<T> measuring) {
+  private static <T> T in(Path directory, CommandContext commandContext, Measuring<T> measuring) {
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
                     "bench", directory.resolve("control"), PortAllocator.shared().next(), "bench")
                 .with(Map.of("shared_buffers", "64MB")),
-            environment.time());
-    Ending.closes("stop-postgres", server::close);
-    environment.console().step("Starting PostgreSQL", server::start);
+            commandContext.time());
+    ShutdownHook.register("stop-postgres", server::close);
+    commandContext.console().step("Starting PostgreSQL", server::start);
     try {
       DataSource control = new OneConnection(server.dataSource()).dataSource();
       Flyway.configure().dataSource(server.dataSource()).load().migrate();

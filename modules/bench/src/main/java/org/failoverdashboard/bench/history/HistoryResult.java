@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
-import org.failoverdashboard.bench.failover.FailoverResult;
+import org.failoverdashboard.bench.failover.FailoverBenchResult;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -70,8 +70,8 @@ record HistoryResult(
       return new ReadTimes(
           what,
           sorted.length,
-          FailoverResult.percentile(sorted, 0.5),
-          FailoverResult.percentile(sorted, 0.95),
+          FailoverBenchResult.percentile(sorted, 0.5),
+          FailoverBenchResult.percentile(sorted, 0.95),
           sorted[sorted.length - 1]);
     }
   }

@@ -12,16 +12,16 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.bench.history.BenchSql.Work;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.history.api.charts.SampleLevel;
-import org.failoverdashboard.history.api.events.ChainReport;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.UuidV7;
 
 /** One run of the benchmark of history against one database. */
@@ -49,20 +49,20 @@ final class HistoryTrial {
   private final StandaloneHistory history;
   private final Size size;
   private final int nodes;
-  private final Environment environment;
+  private final CommandContext commandContext;
   private final SplittableRandom random = new SplittableRandom(5);
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Instant begin;
 
-  HistoryTrial(DataSource control, Size size, Environment environment) {
+  HistoryTrial(DataSource control, Size size, CommandContext commandContext) {
     this.control = control;
     this.sql = new BenchSql(control);
-    this.history = new StandaloneHistory(control, "bench", environment.time());
+    this.history = new StandaloneHistory(control, "bench", commandContext.time());
     this.size = size;
     this.nodes = size.nodes();
-    this.environment = environment;
-    this.ids = new UuidV7(environment.time(), random);
-    this.begin = environment.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
+    this.commandContext = commandContext;
+    this.idGenerator = new UuidV7(commandContext.time(), random);
+    this.begin = commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
     this.fill = new HistoryFill(sql, begin);
   }
 
@@ -70,22 +70,22 @@ final class HistoryTrial {
     Instant end = begin.plus(Duration.ofDays(1));
     // As many partitions as there are at any time: raw samples are kept for a week.
     Instant oldest = begin.minus(Duration.ofDays(7)).minusSeconds(size.samples() / nodes);
-    history.makePartitions(SampleLevel.RAW, oldest, end);
-    history.makePartitions(SampleLevel.MINUTE, begin.minus(Duration.ofDays(days)), end);
-    history.makePartitions(SampleLevel.HOUR, begin.minus(Duration.ofDays(days)), end);
+    history.createPartitions(SampleResolution.RAW, oldest, end);
+    history.createPartitions(SampleResolution.MINUTE, begin.minus(Duration.ofDays(days)), end);
+    history.createPartitions(SampleResolution.HOUR, begin.minus(Duration.ofDays(days)), end);
     List<Double> eventRates = perSecond("Writing events", this::events, EVENT_BATCH, size.events());
     long eventBytes = bytes("event");
     List<Double> sampleRates = writeSamples();
     long sampleBytes = bytes("sample");
     double rollUpMs = rollUp();
-    environment
+    commandContext
         .console()
         .step("Filling in " + days + " days of minutes and hours", () -> fill.sums(days));
     List<HistoryResult.ReadTimes> readings = readings(days);
-    long began = environment.time().nanoTime();
-    ChainReport chain = StandaloneHistory.verify(control, null);
+    long began = commandContext.time().nanoTime();
+    HashChainReport chain = StandaloneHistory.verify(control, null);
     double verifyMs = ms(began);
-    if (!chain.holds()) {
+    if (!chain.intact()) {
       throw new LauncherException("The benchmark broke its own chain: " + chain.first());
     }
     return new HistoryResult(
@@ -103,7 +103,7 @@ final class HistoryTrial {
     // The first makes every node known to the database.
     samples();
     if (size.samples() > 1) {
-      environment
+      commandContext
           .console()
           .step("Filling in older samples", () -> fill.samples(size.samples(), nodes));
     }
@@ -122,10 +122,10 @@ final class HistoryTrial {
 
   private DomainEvent event(int number) {
     return new DomainEvent(
-        ids.next(),
+        idGenerator.next(),
         DomainEvent.clusterStream("cluster-" + random.nextInt(STREAMS)),
         "node.changed",
-        environment.time().now(),
+        commandContext.time().now(),
         Actor.observer("bench"),
         null,
         "The node answers again after a silence of 812 ms",
@@ -145,18 +145,18 @@ final class HistoryTrial {
   /** Every node once: a second of a fleet. */
   private void samples() throws SQLException {
     Instant at = begin.plusSeconds(second++);
-    List<Sample> batch = new ArrayList<>(nodes);
+    List<NodeSample> batch = new ArrayList<>(nodes);
     for (int node = 0; node < nodes; node++) {
       double latency = 20 + random.nextDouble() * 5;
       long lag = random.nextLong(100_000);
-      batch.add(new Sample(node(node), at, true, lag, lag / 50.0, latency, 1e6 + lag));
+      batch.add(new NodeSample(node(node), at, true, lag, lag / 50.0, latency, 1e6 + lag));
     }
     history.write(batch);
   }
 
   /** How long adding up a minute of the whole fleet takes, in ms. */
   private double rollUp() throws SQLException {
-    long began = environment.time().nanoTime();
+    long began = commandContext.time().nanoTime();
     int buckets = history.rollUp();
     return buckets == 0 ? 0 : ms(began) / buckets;
   }
@@ -190,7 +190,7 @@ final class HistoryTrial {
   }
 
   private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-    return HistoryResult.ReadTimes.of(what, environment.time(), work);
+    return HistoryResult.ReadTimes.of(what, commandContext.time(), work);
   }
 
   static String chartOf(int days) {
@@ -200,22 +200,22 @@ final class HistoryTrial {
   /** Does it again and again; how many were written in each whole second. */
   private List<Double> perSecond(String what, Work work, int each, int atLeast) {
     List<Double> rates = new ArrayList<>();
-    environment.console().step(what, () -> rates.addAll(measured(work, each, atLeast)));
+    commandContext.console().step(what, () -> rates.addAll(measured(work, each, atLeast)));
     return rates;
   }
 
   private List<Double> measured(Work work, int each, int atLeast) {
     List<Double> rates = new ArrayList<>();
     long rows = 0;
-    long began = environment.time().nanoTime();
+    long began = commandContext.time().nanoTime();
     long mark = began;
     long sinceMark = 0;
     try {
-      while (rows < atLeast || environment.time().nanoTime() - began < size.seconds().toNanos()) {
+      while (rows < atLeast || commandContext.time().nanoTime() - began < size.seconds().toNanos()) {
         work.run();
         rows += each;
         sinceMark += each;
-        long now = environment.time().nanoTime();
+        long now = commandContext.time().nanoTime();
         if (now - mark >= 1_000_000_000L) {
           rates.add(sinceMark * 1e9 / (now - mark));
           mark = now;
@@ -238,7 +238,7 @@ final class HistoryTrial {
   }
 
   private double ms(long began) {
-    return (environment.time().nanoTime() - began) / 1e6;
+    return (commandContext.time().nanoTime() - began) / 1e6;
   }
 
   /** With its indexes and partitions. */

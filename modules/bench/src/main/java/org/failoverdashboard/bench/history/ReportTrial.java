@@ -12,10 +12,10 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.history.api.charts.SampleLevel;
-import org.failoverdashboard.history.api.incidents.IncidentReports;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.api.incidents.IncidentReportService;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -29,7 +29,7 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 
@@ -50,29 +50,29 @@ final class ReportTrial {
       List.of("suspected", "confirmed", "fenced", "promoted", "writable", "streaming_again");
 
   private final StandaloneHistory history;
-  private final IncidentReports reports;
-  private final Environment environment;
+  private final IncidentReportService reports;
+  private final CommandContext commandContext;
   private final SplittableRandom random = new SplittableRandom(7);
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Cluster cluster;
   private final Instant begin;
   private final List<UUID> incidents = new ArrayList<>();
 
-  ReportTrial(DataSource control, Environment environment) {
-    this.history = new StandaloneHistory(control, "bench", environment.time());
-    this.environment = environment;
-    this.ids = new UuidV7(environment.time(), random.split());
+  ReportTrial(DataSource control, CommandContext commandContext) {
+    this.history = new StandaloneHistory(control, "bench", commandContext.time());
+    this.commandContext = commandContext;
+    this.idGenerator = new UuidV7(commandContext.time(), random.split());
     this.cluster = cluster();
     this.reports = history.reports(new OneCluster(cluster));
-    this.begin = environment.time().now().minus(Duration.ofDays(1)).truncatedTo(ChronoUnit.HOURS);
+    this.begin = commandContext.time().now().minus(Duration.ofDays(1)).truncatedTo(ChronoUnit.HOURS);
   }
 
   /** Makes them, among what is there. */
   void fill() throws SQLException {
     Instant end = begin.plus(APART.multipliedBy(INCIDENTS));
-    history.makePartitions(SampleLevel.RAW, begin.minus(Duration.ofDays(1)), end);
+    history.createPartitions(SampleResolution.RAW, begin.minus(Duration.ofDays(1)), end);
     for (int i = 0; i < INCIDENTS; i++) {
-      UUID incident = ids.next();
+      UUID incident = idGenerator.next();
       Instant at = begin.plus(APART.multipliedBy(i));
       history.append(events(incident, at));
       history.write(samples(at));
@@ -83,14 +83,14 @@ final class ReportTrial {
   HistoryResult.ReadTimes read() {
     double[] times = new double[INCIDENTS];
     for (int i = 0; i < INCIDENTS; i++) {
-      long began = environment.time().nanoTime();
+      long began = commandContext.time().nanoTime();
       boolean whole =
           reports
               .report(incidents.get(random.nextInt(INCIDENTS)))
               .filter(report -> report.lag().size() == NODES)
               .filter(report -> report.timeline().size() >= EVENTS)
               .isPresent();
-      times[i] = (environment.time().nanoTime() - began) / 1e6;
+      times[i] = (commandContext.time().nanoTime() - began) / 1e6;
       if (!whole) {
         throw new LauncherException("A report is incomplete.");
       }
@@ -115,7 +115,7 @@ final class ReportTrial {
 
   private DomainEvent event(String type, Instant at, @Nullable UUID incident) {
     return new DomainEvent(
-        ids.next(),
+        idGenerator.next(),
         DomainEvent.clusterStream(cluster.name()),
         type,
         at,
@@ -130,12 +130,12 @@ final class ReportTrial {
   }
 
   /** Every second of it and around it. */
-  private List<Sample> samples(Instant at) {
-    List<Sample> samples = new ArrayList<>();
+  private List<NodeSample> samples(Instant at) {
+    List<NodeSample> samples = new ArrayList<>();
     for (long s = -AROUND.toSeconds(); s < LASTED.plus(AROUND).toSeconds(); s++) {
       for (Node node : cluster.nodes()) {
         long lag = random.nextLong(100_000);
-        samples.add(new Sample(node.id(), at.plusSeconds(s), true, lag, 2.0, 20.0, 1e6));
+        samples.add(new NodeSample(node.id(), at.plusSeconds(s), true, lag, 2.0, 20.0, 1e6));
       }
     }
     return samples;

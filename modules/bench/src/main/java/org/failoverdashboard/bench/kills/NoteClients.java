@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** REST clients that continuously add incident notes and collect the acknowledged event IDs. */
@@ -36,16 +36,16 @@ final class NoteClients implements AutoCloseable {
   private final List<Thread> people = new ArrayList<>();
   private volatile boolean ending;
 
-  private NoteClients(Program program, UUID incident, Time time) {
-    String pair = "admin:" + program.adminPassword();
-    this.address = program.uri().resolve("/api/v1/incidents/" + incident + "/notes");
+  private NoteClients(DashboardServer dashboardServer, UUID incident, Time time) {
+    String pair = "admin:" + dashboardServer.adminPassword();
+    this.address = dashboardServer.uri().resolve("/api/v1/incidents/" + incident + "/notes");
     this.authorization =
         "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
     this.time = time;
   }
 
-  static NoteClients start(Program program, UUID incident, Time time) {
-    NoteClients clients = new NoteClients(program, incident, time);
+  static NoteClients start(DashboardServer dashboardServer, UUID incident, Time time) {
+    NoteClients clients = new NoteClients(dashboardServer, incident, time);
     for (int i = 0; i < PEOPLE; i++) {
       clients.people.add(Thread.ofPlatform().daemon().start(clients::note));
     }

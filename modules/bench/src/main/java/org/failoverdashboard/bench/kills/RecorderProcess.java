@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.history.api.StandaloneRecorder;
-import org.failoverdashboard.history.api.events.Durability;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
@@ -75,14 +75,14 @@ public final class RecorderProcess {
   }
 
   private void answer(String stream) {
-    Durability durability = recorder.durability();
-    Ids ids = new UuidV7(time, new SecureRandom());
+    EventDurability durability = recorder.durability();
+    IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
     try {
       while (!stopping.get()) {
         long before = durability.lost();
-        DomainEvent event = event(stream, ids);
+        DomainEvent event = event(stream, idGenerator);
         recorder.record(event);
-        if (durability.safe(before, PATIENCE)) {
+        if (durability.awaitDurable(before, PATIENCE)) {
           answers.println(event.id());
         }
       }
@@ -91,9 +91,9 @@ public final class RecorderProcess {
     }
   }
 
-  private DomainEvent event(String stream, Ids ids) {
+  private DomainEvent event(String stream, IdGenerator idGenerator) {
     return new DomainEvent(
-        ids.next(),
+        idGenerator.next(),
         stream,
         "test.answered",
         time.now(),

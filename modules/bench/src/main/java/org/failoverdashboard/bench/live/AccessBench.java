@@ -8,12 +8,12 @@ import java.util.Set;
 import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.browsers.BrowserSession;
-import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
@@ -32,20 +32,20 @@ public final class AccessBench {
       "POST /login.xhtml HTTP/1.1\r\nHost: localhost\r\n"
           + "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: 10000\r\n\r\n";
 
-  private final Environment environment;
+  private final CommandContext commandContext;
   private final int connections;
   private final Duration length;
-  private final Figures figures = new Figures();
+  private final Measurements measurements = new Measurements();
 
-  private AccessBench(int connections, Duration length, Environment environment) {
+  private AccessBench(int connections, Duration length, CommandContext commandContext) {
     this.connections = connections;
     this.length = length;
-    this.environment = environment;
+    this.commandContext = commandContext;
   }
 
   /** Runs what the command line asks for. */
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed = Arguments.parse(arguments, Set.of("connections", "seconds"));
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("connections", "seconds"));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench access [--connections N] [--seconds N].");
@@ -53,45 +53,45 @@ public final class AccessBench {
     new AccessBench(
             parsed.count("connections", 1_000),
             Duration.ofSeconds(parsed.count("seconds", 30)),
-            environment)
+            commandContext)
         .measure();
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(environment.repository(), "bench-access");
-    StateDirectory.takeEmpty(directory, "The benchmark of access");
-    Console console = environment.console();
-    Program program = console.make("Starting Failover Dashboard", () -> start(directory));
-    Ending.closes("end-program", program::kill);
-    console.step("Waiting until it is ready", program::awaitReady);
+    Path directory = StateDirectory.of(commandContext.repository(), "bench-access");
+    StateDirectory.lockAndClear(directory, "The benchmark of access");
+    CliConsole console = commandContext.console();
+    DashboardServer dashboardServer = console.stepWithResult("Starting Failover Dashboard", () -> start(directory));
+    ShutdownHook.register("end-program", dashboardServer::kill);
+    console.step("Waiting until it is ready", dashboardServer::awaitReady);
     RestLoad asking =
-        new RestLoad(BrowserSession.signIn(program.uri(), program.adminPassword()), environment);
+        new RestLoad(BrowserSession.signIn(dashboardServer.uri(), dashboardServer.adminPassword()), commandContext);
     console.step("Warming up", () -> asking.ask(PATHS, PER_SECOND, WARM_UP));
     console.step(
         "Measuring alone",
         () -> {
-          figures.times(PART, "alone", asking.ask(PATHS, PER_SECOND, length), 0.95, P95_MS);
+          measurements.times(PART, "alone", asking.ask(PATHS, PER_SECOND, length), 0.95, P95_MS);
         });
-    console.step("Measuring with slow headers", () -> beside(program, HEADERS, "headers", asking));
-    console.step("Measuring with slow bodies", () -> beside(program, BODY, "bodies", asking));
-    figures.none(PART, "requests not answered with 200", asking.refused());
-    program.kill();
-    Path file = environment.repository().resolve("target/bench/access.json");
-    ResultFile.write(file, figures.result(0));
-    console.say("\n" + figures.table() + "\nWritten to " + file);
+    console.step("Measuring with slow headers", () -> beside(dashboardServer, HEADERS, "headers", asking));
+    console.step("Measuring with slow bodies", () -> beside(dashboardServer, BODY, "bodies", asking));
+    measurements.none(PART, "requests not answered with 200", asking.refused());
+    dashboardServer.kill();
+    Path file = commandContext.repository().resolve("target/bench/access.json");
+    ResultFile.write(file, measurements.result(0));
+    console.print("\n" + measurements.table() + "\nWritten to " + file);
   }
 
-  private void beside(Program program, String begun, String what, RestLoad asking) {
-    try (SlowSenders senders = SlowSenders.open(program.uri(), connections, begun, A_BYTE_EACH)) {
+  private void beside(DashboardServer dashboardServer, String begun, String what, RestLoad asking) {
+    try (SlowSenders senders = SlowSenders.open(dashboardServer.uri(), connections, begun, A_BYTE_EACH)) {
       Histogram spread = asking.ask(PATHS, PER_SECOND, length);
-      figures.times(PART, "beside " + connections + " slow " + what, spread, 0.95, P95_MS);
-      figures.state(PART, "slow " + what + " that were ended meanwhile", senders.ended(), "");
+      measurements.times(PART, "beside " + connections + " slow " + what, spread, 0.95, P95_MS);
+      measurements.state(PART, "slow " + what + " that were ended meanwhile", senders.ended(), "");
     }
   }
 
-  private Program start(Path directory) {
-    return Program.start(
-        ProgramSettings.onFreePorts(environment.repository(), directory, Map.of()),
-        environment.time());
+  private DashboardServer start(Path directory) {
+    return DashboardServer.start(
+        DashboardServerSettings.onFreePorts(commandContext.repository(), directory, Map.of()),
+        commandContext.time());
   }
 }

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.servers.ServerKind;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
@@ -43,54 +43,54 @@ public final class AlertsBench {
   private record Message(long atNanos, int alerts) {}
 
   /** Runs what the command line asks for. */
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed = Arguments.parse(arguments, Set.of("clusters", "seconds"));
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("clusters", "seconds"));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException("Usage: ./failover bench alerts [--clusters N] [--seconds N].");
     }
     int clusters = parsed.count("clusters", 1_000);
-    Path directory = StateDirectory.of(environment.repository(), "bench-alerts");
-    StateDirectory.takeEmpty(directory, "The benchmark of alerts");
-    Console console = environment.console();
-    Figures figures = new Figures();
-    try (ProgramUnderLoad stage =
-        console.make(
+    Path directory = StateDirectory.of(commandContext.repository(), "bench-alerts");
+    StateDirectory.lockAndClear(directory, "The benchmark of alerts");
+    CliConsole console = commandContext.console();
+    Measurements measurements = new Measurements();
+    try (LoadTestEnvironment stage =
+        console.stepWithResult(
             "Starting Failover Dashboard and " + clusters + " clusters",
             () ->
-                ProgramUnderLoad.set(
-                    directory, ServerKind.STAND_IN, clusters, PROBE_INTERVAL_MS, environment))) {
-      Ending.closes("end-alerts", stage::close);
-      console.step("Warming up", () -> environment.pause(SETTLE));
-      console.step("Reading the metrics", () -> scrape(stage, figures));
+                LoadTestEnvironment.set(
+                    directory, ServerKind.STAND_IN, clusters, PROBE_INTERVAL_MS, commandContext))) {
+      ShutdownHook.register("end-alerts", stage::close);
+      console.step("Warming up", () -> commandContext.pause(SETTLE));
+      console.step("Reading the metrics", () -> scrape(stage, measurements));
       Duration length = Duration.ofSeconds(parsed.count("seconds", 60));
-      console.step("Stopping every server", () -> trouble(stage, length, figures));
+      console.step("Stopping every server", () -> trouble(stage, length, measurements));
     }
-    Path file = environment.repository().resolve("target/bench/alerts.json");
-    ResultFile.write(file, figures.result(clusters));
-    console.say("\n" + figures.table() + "\nWritten to " + file);
+    Path file = commandContext.repository().resolve("target/bench/alerts.json");
+    ResultFile.write(file, measurements.result(clusters));
+    console.print("\n" + measurements.table() + "\nWritten to " + file);
   }
 
-  private static void scrape(ProgramUnderLoad stage, Figures figures) {
-    Metrics metrics = Metrics.of(stage.first());
+  private static void scrape(LoadTestEnvironment stage, Measurements measurements) {
+    MetricsScraper metricsScraper = MetricsScraper.of(stage.first());
     String text = "";
     double slowest = 0;
     for (int i = 0; i < SCRAPES; i++) {
       long begun = stage.environment().time().nanoTime();
-      text = metrics.read();
+      text = metricsScraper.read();
       slowest = Math.max(slowest, (stage.environment().time().nanoTime() - begun) / 1e6);
     }
     long series = text.lines().filter(line -> !line.startsWith("#")).count();
-    figures.state(METRICS, "series", series, "");
-    figures.state(METRICS, "size", text.length() / 1e6, "MB");
-    figures.state(METRICS, "slowest of " + SCRAPES + " scrapes", slowest, "ms");
+    measurements.state(METRICS, "series", series, "");
+    measurements.state(METRICS, "size", text.length() / 1e6, "MB");
+    measurements.state(METRICS, "slowest of " + SCRAPES + " scrapes", slowest, "ms");
   }
 
-  private static void trouble(ProgramUnderLoad stage, Duration length, Figures figures) {
+  private static void trouble(LoadTestEnvironment stage, Duration length, Measurements measurements) {
     Queue<Message> messages = new ConcurrentLinkedQueue<>();
     HttpServer receiver = receiver(messages, stage.environment());
     try {
-      ProgramClient.Answer saved =
-          ProgramClient.of(stage.first())
+      DashboardClient.Answer saved =
+          DashboardClient.of(stage.first())
               .send(
                   "PUT",
                   "/api/v1/alerting/channels/bench",
@@ -99,29 +99,29 @@ public final class AlertsBench {
       if (saved.status() >= 300) {
         throw new LauncherException("No alerts can be sent here: " + saved.body());
       }
-      Vitals vitals = stage.vitals(stage.first());
-      Vitals.Moment begun = vitals.now();
+      ProcessStats processStats = stage.vitals(stage.first());
+      ProcessStats.Moment begun = processStats.now();
       stage.endServers();
       stage.environment().pause(length);
       double first =
           messages.isEmpty() ? Double.NaN : (messages.peek().atNanos() - begun.atNanos()) / 1e9;
-      figures.state(ALERTS, "from the end of all servers to the first message", first, "s");
-      figures.state(ALERTS, "messages in " + length.toSeconds() + " s", messages.size(), "");
-      figures.state(ALERTS, "alerts told", messages.stream().mapToInt(Message::alerts).sum(), "");
-      figures.state(ALERTS, "processor, of one core", vitals.cpuSince(begun), "%");
+      measurements.state(ALERTS, "from the end of all servers to the first message", first, "s");
+      measurements.state(ALERTS, "messages in " + length.toSeconds() + " s", messages.size(), "");
+      measurements.state(ALERTS, "alerts told", messages.stream().mapToInt(Message::alerts).sum(), "");
+      measurements.state(ALERTS, "processor, of one core", processStats.cpuSince(begun), "%");
     } finally {
       receiver.stop(0);
     }
   }
 
-  private static HttpServer receiver(Queue<Message> messages, Environment environment) {
+  private static HttpServer receiver(Queue<Message> messages, CommandContext commandContext) {
     try {
       HttpServer receiver =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       receiver.createContext(
           "/",
           exchange -> {
-            long at = environment.time().nanoTime();
+            long at = commandContext.time().nanoTime();
             int alerts = new JsonMapper().readTree(exchange.getRequestBody()).path("alerts").size();
             messages.add(new Message(at, alerts));
             exchange.sendResponseHeaders(204, -1);

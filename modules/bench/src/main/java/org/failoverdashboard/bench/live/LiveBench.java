@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.servers.ServerKind;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
@@ -27,8 +27,8 @@ public final class LiveBench {
   private static final int PROBE_INTERVAL_MS = 1_000;
 
   private final Settings settings;
-  private final Environment environment;
-  private final Figures figures = new Figures();
+  private final CommandContext commandContext;
+  private final Measurements measurements = new Measurements();
   private int failed;
 
   /**
@@ -48,14 +48,14 @@ public final class LiveBench {
       Duration length,
       Duration settle) {}
 
-  private LiveBench(Settings settings, Environment environment) {
+  private LiveBench(Settings settings, CommandContext commandContext) {
     this.settings = settings;
-    this.environment = environment;
+    this.commandContext = commandContext;
   }
 
   /** Runs what the command line asks for. */
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed = Arguments.parse(arguments, Set.of(OPTIONS.split(" ", -1)));
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of(OPTIONS.split(" ", -1)));
     Settings settings =
         new Settings(
             Part.of(parsed.option("part", Part.all())),
@@ -65,12 +65,12 @@ public final class LiveBench {
             parsed.count("many", 10_000),
             Duration.ofSeconds(parsed.count("seconds", 20)),
             Duration.ofSeconds(parsed.count("settle", 30)));
-    new LiveBench(settings, environment).measure();
+    new LiveBench(settings, commandContext).measure();
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(environment.repository(), "live");
-    StateDirectory.takeEmpty(directory, "A benchmark");
+    Path directory = StateDirectory.of(commandContext.repository(), "live");
+    StateDirectory.lockAndClear(directory, "A benchmark");
     List<Part> onOne = settings.parts().stream().filter(part -> part != Part.TWO).toList();
     if (!onOne.isEmpty()) {
       on(directory.resolve("one"), settings.regions(), onOne);
@@ -78,34 +78,34 @@ public final class LiveBench {
     if (settings.parts().contains(Part.TWO)) {
       on(directory.resolve("two"), Math.min(NODES_OF_TWO, settings.regions()), List.of(Part.TWO));
     }
-    environment.console().say("");
-    environment.console().say(figures.table());
-    environment.console().say("Written to " + write());
+    commandContext.console().print("");
+    commandContext.console().print(measurements.table());
+    commandContext.console().print("Written to " + write());
     if (failed > 0) {
       throw new LauncherException(failed + " parts could not be measured.");
     }
   }
 
   private Path write() {
-    Path file = environment.repository().resolve("target/bench/live.json");
-    ResultFile.write(file, figures.result(settings.regions()));
+    Path file = commandContext.repository().resolve("target/bench/live.json");
+    ResultFile.write(file, measurements.result(settings.regions()));
     return file;
   }
 
   private void on(Path directory, int nodes, List<Part> parts) {
-    ProgramUnderLoad[] set = new ProgramUnderLoad[1];
-    Console console = environment.console();
+    LoadTestEnvironment[] set = new LoadTestEnvironment[1];
+    CliConsole console = commandContext.console();
     console.step(
         "Starting Failover Dashboard and " + nodes + " regions with a node each",
         () ->
             set[0] =
-                ProgramUnderLoad.set(
-                    directory, settings.servers(), nodes, PROBE_INTERVAL_MS, environment));
-    try (ProgramUnderLoad stage = set[0]) {
-      Ending.closes("end-live", stage::close);
+                LoadTestEnvironment.set(
+                    directory, settings.servers(), nodes, PROBE_INTERVAL_MS, commandContext));
+    try (LoadTestEnvironment stage = set[0]) {
+      ShutdownHook.register("end-live", stage::close);
       console.step(
           "Warming up for " + settings.settle().toSeconds() + " s",
-          () -> environment.pause(settings.settle()));
+          () -> commandContext.pause(settings.settle()));
       for (Part part : parts) {
         measured(part, stage);
       }
@@ -113,26 +113,26 @@ public final class LiveBench {
   }
 
   /** What one part has measured is kept, whatever becomes of the next. */
-  private void measured(Part part, ProgramUnderLoad stage) {
-    Console console = environment.console();
+  private void measured(Part part, LoadTestEnvironment stage) {
+    CliConsole console = commandContext.console();
     try {
       console.step("Measuring " + part.word(), () -> measure(part, stage));
-      console.say(figures.table(part));
+      console.print(measurements.table(part));
     } catch (RuntimeException e) {
       failed++;
-      console.say(part.word() + " could not be measured: " + e);
+      console.print(part.word() + " could not be measured: " + e);
     }
     write();
   }
 
-  private void measure(Part part, ProgramUnderLoad stage) {
+  private void measure(Part part, LoadTestEnvironment stage) {
     switch (part) {
-      case PROBES -> ProbesPart.measure(stage, settings, figures);
-      case PUSH -> PushPart.measure(stage, settings, figures);
-      case PAUSED -> PausedPart.measure(stage, settings, figures);
-      case REST -> RestPart.measure(stage, figures);
-      case MANY -> PushPart.measureMany(stage, settings, figures);
-      case TWO -> TwoPart.measure(stage, settings, figures);
+      case PROBES -> ProbeBench.measure(stage, settings, measurements);
+      case PUSH -> PushBench.measure(stage, settings, measurements);
+      case PAUSED -> StalledBrowserBench.measure(stage, settings, measurements);
+      case REST -> RestBench.measure(stage, measurements);
+      case MANY -> PushBench.measureMany(stage, settings, measurements);
+      case TWO -> TwoInstanceBench.measure(stage, settings, measurements);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.browsers.BrowserSession;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CommandContext;
 
 /**
  * Sends REST requests at a constant rate and measures their latency.
@@ -29,14 +29,14 @@ final class RestLoad {
   private static final long BEGINNING_NANOS = 200_000_000;
 
   private final BrowserSession door;
-  private final Environment environment;
+  private final CommandContext commandContext;
   private final AtomicLong refused = new AtomicLong();
 
-  RestLoad(BrowserSession door, Environment environment) {
+  RestLoad(BrowserSession door, CommandContext commandContext) {
     // How many HttpURLConnection keeps open: 5, unless told.
     System.setProperty("http.maxConnections", Integer.toString(CONNECTIONS));
     this.door = door;
-    this.environment = environment;
+    this.commandContext = commandContext;
   }
 
   /** How many requests were not answered with 200. */
@@ -54,7 +54,7 @@ final class RestLoad {
             paths,
             perSecond,
             length.toSeconds() * perSecond,
-            environment.time().nanoTime() + BEGINNING_NANOS,
+            commandContext.time().nanoTime() + BEGINNING_NANOS,
             new AtomicLong());
     Histogram all = new Histogram();
     try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
@@ -91,15 +91,15 @@ final class RestLoad {
       if (!isAnswered(plan.path(i))) {
         refused.incrementAndGet();
       }
-      spread.record((environment.time().nanoTime() - plan.due(i)) / 1_000);
+      spread.record((commandContext.time().nanoTime() - plan.due(i)) / 1_000);
     }
     return spread;
   }
 
   private void awaitMoment(long due) {
-    for (long early = due - environment.time().nanoTime();
+    for (long early = due - commandContext.time().nanoTime();
         early > 0;
-        early = due - environment.time().nanoTime()) {
+        early = due - commandContext.time().nanoTime()) {
       LockSupport.parkNanos(early);
     }
   }

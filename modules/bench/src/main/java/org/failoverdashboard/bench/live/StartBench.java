@@ -15,16 +15,16 @@ import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
@@ -44,23 +44,23 @@ public final class StartBench {
   private static final double IDLE_PERCENT = 5;
 
   private final Path command;
-  private final Environment environment;
+  private final CommandContext commandContext;
   private final Path directory;
   private final int port = PortAllocator.shared().next();
   private final String password = UUID.randomUUID().toString();
-  private final ProgramClient client =
-      ProgramClient.of(URI.create("http://127.0.0.1:" + port), password);
+  private final DashboardClient client =
+      DashboardClient.of(URI.create("http://127.0.0.1:" + port), password);
   private final List<LabCluster> clusters = new ArrayList<>();
 
-  private StartBench(Path command, Environment environment) {
+  private StartBench(Path command, CommandContext commandContext) {
     this.command = command;
-    this.environment = environment;
-    this.directory = StateDirectory.of(environment.repository(), "bench-start");
+    this.commandContext = commandContext;
+    this.directory = StateDirectory.of(commandContext.repository(), "bench-start");
   }
 
   /** Runs what the command line asks for. */
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed = Arguments.parse(arguments, Set.of("release", "settle", "seconds"));
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("release", "settle", "seconds"));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
@@ -68,44 +68,44 @@ public final class StartBench {
     String release = parsed.option("release", "");
     Path command =
         release.isEmpty()
-            ? environment.repository().resolve("failover")
+            ? commandContext.repository().resolve("failover")
             : Path.of(release, "bin", "failover").toAbsolutePath();
     if (!Files.isExecutable(command)) {
       throw new LauncherException(
           "There is no %s: --release names the directory of an unpacked archive."
               .formatted(command));
     }
-    new StartBench(command, environment)
+    new StartBench(command, commandContext)
         .measure(
             Duration.ofSeconds(parsed.count("settle", 120)),
             Duration.ofSeconds(parsed.count("seconds", 60)));
   }
 
   private void measure(Duration settle, Duration length) {
-    StateDirectory.takeEmpty(directory, "The benchmark of starts");
-    Console console = environment.console();
-    Figures figures = new Figures();
-    Ending.closes("end-servers", () -> clusters.forEach(LabCluster::close));
+    StateDirectory.lockAndClear(directory, "The benchmark of starts");
+    CliConsole console = commandContext.console();
+    Measurements measurements = new Measurements();
+    ShutdownHook.register("end-servers", () -> clusters.forEach(LabCluster::close));
 
-    Started first = console.make("Starting for the first time", this::start);
-    figures.state(PART, "ready after the first start", first.seconds(), "s");
+    Started first = console.stepWithResult("Starting for the first time", this::start);
+    measurements.state(PART, "ready after the first start", first.seconds(), "s");
     console.step("Starting %d clusters".formatted(CLUSTERS), this::watchClusters);
     first.stop();
 
-    Started again = console.make("Starting again", this::start);
-    figures.ask(PART, "ready after another start", again.seconds(), "s", READY_SECONDS);
+    Started again = console.stepWithResult("Starting again", this::start);
+    measurements.ask(PART, "ready after another start", again.seconds(), "s", READY_SECONDS);
     awaitHealthy();
-    Vitals vitals = new Vitals(again.liberty(), environment.time());
-    console.step("Warming up", () -> environment.pause(settle));
-    Vitals.Moment before = vitals.now();
-    console.step("Measuring", () -> environment.pause(length));
-    figures.ask(PART, "memory, resident", vitals.residentMb(), "MB", RESIDENT_MB);
-    figures.ask(PART, "processor, of one core", vitals.cpuSince(before), "%", IDLE_PERCENT);
+    ProcessStats processStats = new ProcessStats(again.liberty(), commandContext.time());
+    console.step("Warming up", () -> commandContext.pause(settle));
+    ProcessStats.Moment before = processStats.now();
+    console.step("Measuring", () -> commandContext.pause(length));
+    measurements.ask(PART, "memory, resident", processStats.residentMb(), "MB", RESIDENT_MB);
+    measurements.ask(PART, "processor, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
     again.stop();
 
-    Path file = environment.repository().resolve("target/bench/start.json");
-    ResultFile.write(file, figures.result(CLUSTERS * REGIONS.length));
-    console.say("\n" + figures.table() + "\nWritten to " + file);
+    Path file = commandContext.repository().resolve("target/bench/start.json");
+    ResultFile.write(file, measurements.result(CLUSTERS * REGIONS.length));
+    console.print("\n" + measurements.table() + "\nWritten to " + file);
   }
 
   /**
@@ -130,12 +130,12 @@ public final class StartBench {
   }
 
   private Started start() {
-    long begun = environment.time().nanoTime();
+    long begun = commandContext.time().nanoTime();
     ChildProcess launcher;
     try {
       launcher =
           ChildProcess.start(
-              new RunAs.Myself(),
+              new ProcessUser.CurrentOsUser(),
               List.of(command.toString(), "start", "--data", directory.resolve("data").toString()),
               Map.of(
                   "FAILOVER_ADMIN_PASSWORD", password,
@@ -151,14 +151,14 @@ public final class StartBench {
     if (!launcher.isAlive()) {
       throw new LauncherException("Failover Dashboard did not start:\n" + launcher.logTail());
     }
-    return new Started(launcher, (environment.time().nanoTime() - begun) / 1e9);
+    return new Started(launcher, (commandContext.time().nanoTime() - begun) / 1e9);
   }
 
   private void watchClusters() {
     for (int number = 1; number <= CLUSTERS; number++) {
       String name = "c%02d".formatted(number);
       LabSpec spec = LabSpec.synchronous(name, directory.resolve(name), REGIONS).withoutProxies();
-      clusters.add(LabCluster.start(spec, environment.time()));
+      clusters.add(LabCluster.start(spec, commandContext.time()));
     }
     client.postYaml(
         "/api/v1/inventory/import?dry_run=false",
@@ -167,11 +167,11 @@ public final class StartBench {
   }
 
   private void awaitHealthy() {
-    await("every cluster to be healthy", () -> ProgramUnderLoad.healthy(client) == CLUSTERS);
+    await("every cluster to be healthy", () -> LoadTestEnvironment.healthy(client) == CLUSTERS);
   }
 
   private void await(String what, BooleanSupplier happened) {
-    if (!environment.await(LIMIT, POLL, happened)) {
+    if (!commandContext.await(LIMIT, POLL, happened)) {
       throw new LauncherException(
           "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
     }

@@ -40,7 +40,7 @@ public enum ServerKind {
   /** Those of groups of these sizes, in nodes; none runs yet. */
   public NodeServers servers(List<Integer> sizes, Path directory, Time time) {
     return switch (this) {
-      case STAND_IN -> new StandIns(sizes, time);
+      case STAND_IN -> new FakePostgresServers(sizes, time);
       case REAL -> new RealServers(sizes, directory, time);
     };
   }

@@ -63,7 +63,7 @@ final class ServerMessages {
     end(start);
   }
 
-  void columns(List<StandInAnswer.Column> columns, Formats formats) {
+  void columns(List<FakePostgresResponse.Column> columns, Formats formats) {
     if (columns.isEmpty()) {
       bare('n');
       return;
@@ -80,11 +80,11 @@ final class ServerMessages {
     end(start);
   }
 
-  void row(List<StandInAnswer.Column> columns, Formats formats, StandIn server) {
+  void row(List<FakePostgresResponse.Column> columns, Formats formats, FakePostgres server) {
     int start = begin('D');
     to.putShort((short) columns.size());
     for (int i = 0; i < columns.size(); i++) {
-      StandInAnswer.Column column = columns.get(i);
+      FakePostgresResponse.Column column = columns.get(i);
       Object value = column.value().apply(server);
       if (value == null) {
         to.putInt(NULL);

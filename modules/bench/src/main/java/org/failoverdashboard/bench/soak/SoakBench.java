@@ -11,17 +11,17 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ChildProcess;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabProgram;
-import org.failoverdashboard.lab.network.Latency;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.launcher.Arguments;
-import org.failoverdashboard.launcher.Console;
-import org.failoverdashboard.launcher.Ending;
-import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
@@ -36,18 +36,18 @@ public final class SoakBench {
   private static final Duration WRITER_PATIENCE = Duration.ofSeconds(20);
 
   private final Settings settings;
-  private final Environment environment;
+  private final CommandContext commandContext;
 
   private record Settings(Duration length, Duration jitter, Duration pause, int busy, long seed) {}
 
-  private SoakBench(Settings settings, Environment environment) {
+  private SoakBench(Settings settings, CommandContext commandContext) {
     this.settings = settings;
-    this.environment = environment;
+    this.commandContext = commandContext;
   }
 
-  public static void run(List<String> arguments, Environment environment) {
-    Arguments parsed =
-        Arguments.parse(arguments, Set.of("minutes", "jitter-ms", "pause-ms", "busy", "seed"));
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed =
+        CliArguments.parse(arguments, Set.of("minutes", "jitter-ms", "pause-ms", "busy", "seed"));
     new SoakBench(
             new Settings(
                 Duration.ofMinutes(parsed.count("minutes", 60)),
@@ -55,55 +55,55 @@ public final class SoakBench {
                 Duration.ofMillis(parsed.count("pause-ms", 1_000)),
                 parsed.count("busy", Runtime.getRuntime().availableProcessors()),
                 parsed.count("seed", 1)),
-            environment)
+            commandContext)
         .soak();
   }
 
   private void soak() {
-    Path directory = StateDirectory.of(environment.repository(), "soak");
-    StateDirectory.takeEmpty(directory, "A soak");
-    LabProgram system =
-        LabProgram.starting(
-            LabProgram.Options.onFreePorts(
-                environment.repository(), directory, environment.variables()),
-            environment.time());
-    Ending.closes("end-soak", system::close);
-    Console console = environment.console();
+    Path directory = StateDirectory.of(commandContext.repository(), "soak");
+    StateDirectory.lockAndClear(directory, "A soak");
+    LabDashboard system =
+        LabDashboard.starting(
+            LabDashboard.Options.onFreePorts(
+                commandContext.repository(), directory, commandContext.variables()),
+            commandContext.time());
+    ShutdownHook.register("end-soak", system::close);
+    CliConsole console = commandContext.console();
     console.step("Starting Failover Dashboard and two clusters", () -> bringUp(system, directory));
     SoakResult result = disturb(system, directory);
-    Path file = environment.repository().resolve("target/bench/soak.json");
+    Path file = commandContext.repository().resolve("target/bench/soak.json");
     ResultFile.write(file, result);
-    console.say(result.table());
-    console.say("Written to " + file);
+    console.print(result.table());
+    console.print("Written to " + file);
     if (result.failovers() > 0) {
       throw new LauncherException(
           "There were failovers though no server ever failed; seed " + settings.seed() + ".");
     }
   }
 
-  private static void bringUp(LabProgram system, Path directory) {
+  private static void bringUp(LabDashboard system, Path directory) {
     system.startLab(List.of(DemoTopology.orders(directory), DemoTopology.catalog(directory)));
     for (LabCluster cluster : system.lab().clusters()) {
-      Latency.apply(cluster, DemoTopology.OBSERVER_REGION);
+      RegionLatency.apply(cluster, DemoTopology.OBSERVER_REGION);
     }
     system.awaitReady();
     system.importInventory(UnaryOperator.identity());
     system.awaitHealthy();
   }
 
-  private SoakResult disturb(LabProgram system, Path directory) {
+  private SoakResult disturb(LabDashboard system, Path directory) {
     SplittableRandom random = new SplittableRandom(settings.seed());
     List<LabWriter> writers =
         system.lab().clusters().stream()
-            .map(c -> LabWriter.start(c, WRITE_EVERY, WRITER_PATIENCE, environment.time()))
+            .map(c -> LabWriter.start(c, WRITE_EVERY, WRITER_PATIENCE, commandContext.time()))
             .toList();
     makeLate(system, random);
     try (BusyCores busy = BusyCores.start(settings.busy(), directory)) {
-      SoakWatch watch = new SoakWatch(system, environment);
-      Hiccups hiccups =
-          new Hiccups(
-              system.program().liberty(), settings.pause(), random.split(), environment.time());
-      environment
+      SoakMonitor watch = new SoakMonitor(system, commandContext);
+      PauseInjector pauseInjector =
+          new PauseInjector(
+              system.program().liberty(), settings.pause(), random.split(), commandContext.time());
+      commandContext
           .console()
           .step(
               "%d busy loops, packets up to %d ms late, pauses up to %d ms; for %d min"
@@ -112,14 +112,14 @@ public final class SoakBench {
                       settings.jitter().toMillis(),
                       settings.pause().toMillis(),
                       settings.length().toMinutes()),
-              () -> watch.during(settings.length(), hiccups));
-      return SoakResult.of(settings.length(), settings.jitter(), watch, hiccups, writers);
+              () -> watch.during(settings.length(), pauseInjector));
+      return SoakResult.of(settings.length(), settings.jitter(), watch, pauseInjector, writers);
     } finally {
       writers.forEach(LabWriter::close);
     }
   }
 
-  private void makeLate(LabProgram system, SplittableRandom random) {
+  private void makeLate(LabDashboard system, SplittableRandom random) {
     for (LabCluster cluster : system.lab().clusters()) {
       for (LabNode node : cluster.nodes()) {
         node.clientProxy().jitter(settings.jitter(), random.split());
@@ -142,7 +142,7 @@ public final class SoakBench {
         for (int i = 0; i < count; i++) {
           Path log = directory.resolve("busy-" + i + ".log");
           busy.processes.add(
-              ChildProcess.start(new RunAs.Myself(), LOOP, Map.of(), directory, log));
+              ChildProcess.start(new ProcessUser.CurrentOsUser(), LOOP, Map.of(), directory, log));
         }
         return busy;
       } catch (IOException e) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.lab.writers.Gap;
+import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 
 /**
@@ -36,12 +36,12 @@ record SoakResult(
     long commits) {
 
   static SoakResult of(
-      Duration length, Duration jitter, SoakWatch watch, Hiccups hiccups, List<LabWriter> writers) {
+      Duration length, Duration jitter, SoakMonitor watch, PauseInjector pauseInjector, List<LabWriter> writers) {
     long worstGap =
         writers.stream()
             .map(LabWriter::longestGap)
             .flatMap(Optional::stream)
-            .map(Gap::length)
+            .map(CommitGap::length)
             .mapToLong(Duration::toMillis)
             .max()
             .orElse(0);
@@ -50,10 +50,10 @@ record SoakResult(
         jitter.toMillis(),
         watch.failovers(),
         watch.suspicions(),
-        hiccups.pauses(),
-        hiccups.worstPause().toMillis(),
-        hiccups.collections(),
-        hiccups.worstCollection().toMillis(),
+        pauseInjector.pauses(),
+        pauseInjector.worstPause().toMillis(),
+        pauseInjector.collections(),
+        pauseInjector.worstCollection().toMillis(),
         watch.worstAnswer().toMillis(),
         watch.unanswered(),
         worstGap,

@@ -56,7 +56,7 @@ class RealServersIT {
 
   @Test
   void aChangeShowsAtEveryNodeOfTheGroupAndNoOtherAndIsUndoneAtTheEnd() throws Exception {
-    try (StateChanges changes = StateChanges.start(servers.groups().subList(0, 1), time)) {
+    try (ReadOnlyToggler changes = ReadOnlyToggler.start(servers.groups().subList(0, 1), time)) {
       awaitReadOnly(0, "on");
       awaitReadOnly(1, "on");
       assertThat(show(2, "default_transaction_read_only")).isEqualTo("off");

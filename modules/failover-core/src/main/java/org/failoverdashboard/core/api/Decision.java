@@ -2,8 +2,8 @@ package org.failoverdashboard.core.api;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.core.domain.Candidates;
-import org.failoverdashboard.core.domain.Obstacles;
+import org.failoverdashboard.core.domain.CandidateSelector;
+import org.failoverdashboard.core.domain.OperationBlockers;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record Decision(
     String rule,
-    Outcome outcome,
+    DecisionOutcome outcome,
     String reason,
     @Nullable NodeId subject,
-    List<Candidate> candidates,
-    @Nullable Loss loss,
-    List<Veto> vetoes,
-    List<Veto> lifted,
-    List<Vote> votes) {
+    List<PromotionCandidate> candidates,
+    @Nullable DataLoss loss,
+    List<GuardVeto> vetoes,
+    List<GuardVeto> lifted,
+    List<InstanceVote> votes) {
   public Decision {
     candidates = List.copyOf(candidates);
     vetoes = List.copyOf(vetoes);
@@ -37,17 +37,17 @@ public record Decision(
   }
 
   /** Returns the best eligible candidate, regardless of guards. */
-  public Optional<Candidate> first() {
-    return candidates.stream().filter(Candidate::eligible).findFirst();
+  public Optional<PromotionCandidate> bestCandidate() {
+    return candidates.stream().filter(PromotionCandidate::eligible).findFirst();
   }
 
   /** Explains why the first candidate ranks above the second; null if there is no second. */
-  public @Nullable String whyFirst(Policy policy) {
-    return Candidates.whyFirst(candidates, policy);
+  public @Nullable String rankingReason(Policy policy) {
+    return CandidateSelector.whyFirst(candidates, policy);
   }
 
   /** Returns what blocks the requested operation, with remedies. */
-  public List<Obstacle> obstacles() {
-    return Obstacles.of(this);
+  public List<OperationBlocker> obstacles() {
+    return OperationBlockers.of(this);
   }
 }

@@ -37,7 +37,7 @@ public record FailoverVerdict(FailoverState state, String reason, @Nullable Long
   }
 
   /** Returns the verdict for a managed cluster whose primary does not accept writes. */
-  public static FailoverVerdict duringOutage(Snapshot snapshot) {
+  public static FailoverVerdict duringOutage(DecisionSnapshot snapshot) {
     return VerdictRules.duringOutage(snapshot);
   }
 }

@@ -21,7 +21,7 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
    * The healthy member states. Patroni 3.0 reports a streaming standby as running. Later versions
    * report archive recovery for a standby that has a restore_command and has lost its leader.
    */
-  private static final Set<String> WELL = Set.of("running", "streaming", "in archive recovery");
+  private static final Set<String> HEALTHY_STATES = Set.of("running", "streaming", "in archive recovery");
 
   /**
    * A member of a Patroni cluster.
@@ -47,8 +47,8 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
       this(name, role, state, address, pendingRestart, false);
     }
 
-    public boolean well() {
-      return WELL.contains(state);
+    public boolean healthy() {
+      return HEALTHY_STATES.contains(state);
     }
 
     boolean leads() {
@@ -69,7 +69,7 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
     members = List.copyOf(members);
   }
 
-  public static PatroniCluster silent(String why) {
+  public static PatroniCluster unresponsive(String why) {
     return new PatroniCluster(false, List.of(), why);
   }
 

@@ -33,7 +33,7 @@ public record Readiness(
    * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other
    * checks only prevent its promotion.
    */
-  private static final Set<String> KEEP_FROM_CUT =
+  private static final Set<String> PREVENT_DETACH =
       Set.of(
           "password-refused",
           "not-admitted",
@@ -49,37 +49,37 @@ public record Readiness(
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
   /** Returns this result marked as monitored only. */
-  public Readiness asWatchedOnly() {
+  public Readiness asMonitorOnly() {
     return new Readiness(askedAt, askedNanos, primary, true, findings);
   }
 
   /** Returns whether that check prevents detaching a standby. */
-  public static boolean keepsFromCut(String check) {
-    return KEEP_FROM_CUT.contains(check);
+  public static boolean preventsDetach(String check) {
+    return PREVENT_DETACH.contains(check);
   }
 
   /** Returns whether a failed primary would be replaced by one that accepts writes. */
   public boolean ready() {
-    return unmet().isEmpty();
+    return blockers().isEmpty();
   }
 
   /** Returns the cluster-wide findings that make it not ready, most severe first. */
-  public List<Finding> unmet() {
-    return forbidding(it -> it.forbidsFailover() || it == Severity.HOLDS_WRITES_UP);
+  public List<Finding> blockers() {
+    return clusterBlockers(it -> it.forbidsFailover() || it == Severity.HOLDS_WRITES_UP);
   }
 
   /**
    * Returns whether a finding needs an operator. A standby that is only excluded from switchovers
    * does not, since that may be intended.
    */
-  public boolean needsSomebody() {
+  public boolean needsOperator() {
     return !ready()
-        || !forbidding(Severity::forbidsSwitchover).isEmpty()
+        || !clusterBlockers(Severity::forbidsSwitchover).isEmpty()
         || findings.stream().anyMatch(it -> it.severity() == Severity.FORBIDS_BOTH);
   }
 
   /** Returns the findings of that severity that apply to any candidate. */
-  public List<Finding> forbidding(Predicate<Severity> it) {
+  public List<Finding> clusterBlockers(Predicate<Severity> it) {
     return findings.stream()
         .filter(finding -> finding.node() == null || finding.node().equals(primary))
         .filter(finding -> it.test(finding.severity()))
@@ -89,15 +89,15 @@ public record Readiness(
   /**
    * Returns the finding that blocks this standby. One that cannot be detached is never promoted.
    */
-  public Optional<Finding> barring(Node standby, Predicate<Severity> it) {
+  public Optional<Finding> standbyBlocker(Node standby, Predicate<Severity> it) {
     return of(standby)
-        .filter(finding -> it.test(finding.severity()) || keepsFromCut(finding.check()))
+        .filter(finding -> it.test(finding.severity()) || preventsDetach(finding.check()))
         .findFirst();
   }
 
   /** Returns whether a failover could detach the standby and read its WAL position. */
-  public boolean canBeCut(Node standby) {
-    return of(standby).map(Finding::check).noneMatch(Readiness::keepsFromCut);
+  public boolean canBeDetached(Node standby) {
+    return of(standby).map(Finding::check).noneMatch(Readiness::preventsDetach);
   }
 
   private Stream<Finding> of(Node server) {

@@ -11,7 +11,7 @@ import org.failoverdashboard.core.domain.RecordMaps;
 public final class SnapshotPayload {
   private SnapshotPayload() {}
 
-  public static Map<String, Object> of(Snapshot snapshot) {
+  public static Map<String, Object> of(DecisionSnapshot snapshot) {
     return RecordMaps.write(snapshot);
   }
 
@@ -20,7 +20,7 @@ public final class SnapshotPayload {
    *
    * @throws IllegalArgumentException if an incompatible version wrote it
    */
-  public static Snapshot read(Map<?, ?> payload) {
-    return RecordMaps.read(payload, Snapshot.class);
+  public static DecisionSnapshot read(Map<?, ?> payload) {
+    return RecordMaps.read(payload, DecisionSnapshot.class);
   }
 }

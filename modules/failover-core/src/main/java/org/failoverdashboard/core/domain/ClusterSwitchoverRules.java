@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.text.Amounts;
+import org.failoverdashboard.regions.api.text.UnitFormat;
 
 /**
  * Decides whether a main Patroni cluster can switch over to its standby cluster, and checks the
@@ -46,7 +46,7 @@ public final class ClusterSwitchoverRules {
     }
 
     /** Returns why Patroni cannot change this cluster's role now. */
-    private Optional<String> hindered() {
+    private Optional<String> blocker() {
       if (says.silence() != null) {
         return Optional.of(
             "the Patroni API of " + name() + " is not responding: " + says.silence());
@@ -63,23 +63,23 @@ public final class ClusterSwitchoverRules {
    * @param snapshot of the main cluster
    * @return SWITCH_OVER without a subject, or REFUSE
    */
-  public static Decision decide(Snapshot snapshot, PatroniCluster says, Side standby) {
+  public static Decision decide(DecisionSnapshot snapshot, PatroniCluster says, Side standby) {
     Side main = new Side(snapshot.observations(), says);
-    List<Veto> vetoes = PatroniRules.vetoes(snapshot);
+    List<GuardVeto> vetoes = PatroniRules.vetoes(snapshot);
     String why =
         vetoes.isEmpty()
             ? Stream.of(main, standby)
-                .flatMap(side -> side.hindered().stream())
+                .flatMap(side -> side.blocker().stream())
                 .findFirst()
-                .or(() -> unfit(main, standby))
+                .or(() -> failedPrecondition(main, standby))
                 .orElse(null)
-            : vetoes.stream().map(Veto::reason).collect(joining("; "));
+            : vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
     String reason =
         "%s becomes the main cluster, and %s its standby cluster; no acknowledged commit is lost"
             .formatted(standby.name(), main.name());
     return new Decision(
         RULE,
-        why == null ? Outcome.SWITCH_OVER : Outcome.REFUSE,
+        why == null ? DecisionOutcome.SWITCH_OVER : DecisionOutcome.REFUSE,
         why == null ? reason : why,
         null,
         List.of(),
@@ -90,12 +90,12 @@ public final class ClusterSwitchoverRules {
   }
 
   /** Returns a decision that records the result of the switchover. */
-  public static Decision ended(Outcome outcome, String words) {
+  public static Decision result(DecisionOutcome outcome, String words) {
     return new Decision(
         RULE, outcome, words, null, List.of(), null, List.of(), List.of(), List.of());
   }
 
-  private static Optional<String> unfit(Side main, Side standby) {
+  private static Optional<String> failedPrecondition(Side main, Side standby) {
     if (main.says().standbyCluster() || !standby.says().standbyCluster()) {
       return Optional.of(
           "in Patroni, %s must be a main cluster and %s a standby cluster"
@@ -118,14 +118,14 @@ public final class ClusterSwitchoverRules {
               .formatted(standby.name()));
     }
     long behind = primary.position().bytesAheadOf(follower.replayed());
-    return behind <= SwitchoverTargets.MOST_LAG
+    return behind <= SwitchoverTargets.MAX_LAG_BYTES
         ? Optional.empty()
         : Optional.of(
             "%s is %s behind, and the limit for a switchover is %s"
                 .formatted(
                     standby.name(),
-                    Amounts.bytes(behind),
-                    Amounts.bytes(SwitchoverTargets.MOST_LAG)));
+                    UnitFormat.bytes(behind),
+                    UnitFormat.bytes(SwitchoverTargets.MAX_LAG_BYTES)));
   }
 
   private static boolean streams(ServerState state) {
@@ -147,7 +147,7 @@ public final class ClusterSwitchoverRules {
    * without a checkpoint, so it accepts connections only after replaying all its WAL
    * (xlogrecovery.c, {@code CheckRecoveryConsistency}). The position that it then reports is final.
    */
-  public static boolean received(
+  public static boolean hasAllWal(
       ClusterObservations main, NodeId leader, ClusterObservations standby) {
     Optional<NodeObservations> old = main.node(leader);
     ServerState end =

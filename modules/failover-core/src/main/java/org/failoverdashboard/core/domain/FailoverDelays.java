@@ -2,7 +2,7 @@ package org.failoverdashboard.core.domain;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
@@ -13,7 +13,7 @@ final class FailoverDelays {
   private FailoverDelays() {}
 
   /** The grace period starts when the shutdown ends, because its checkpoint can take minutes. */
-  static Duration afterShutdown(Snapshot snapshot) {
+  static Duration afterShutdown(DecisionSnapshot snapshot) {
     return failedPrimary(snapshot)
         .flatMap(NodeObservations::failure)
         .map(ProbeResult.Failed::shutdownNanos)
@@ -22,15 +22,15 @@ final class FailoverDelays {
   }
 
   /** A primary that restarts loses nothing, so it is preferred to a failover that may lose data. */
-  static Duration beforeDataLoss(Snapshot snapshot) {
+  static Duration beforeDataLoss(DecisionSnapshot snapshot) {
     return failedPrimary(snapshot)
         .map(NodeObservations::unusableSinceNanos)
         .map(since -> policy(snapshot).dataLossDelay().minusNanos(snapshot.nowNanos() - since))
-        .filter(remaining -> remaining.isPositive() && Facts.acceptsPossibleLoss(snapshot))
+        .filter(remaining -> remaining.isPositive() && DecisionFacts.acceptsPossibleLoss(snapshot))
         .orElse(Duration.ZERO);
   }
 
-  private static Optional<NodeObservations> failedPrimary(Snapshot snapshot) {
+  private static Optional<NodeObservations> failedPrimary(DecisionSnapshot snapshot) {
     return snapshot
         .observations()
         .primary()
@@ -39,7 +39,7 @@ final class FailoverDelays {
                 && primary.failure().isPresent());
   }
 
-  private static Policy policy(Snapshot snapshot) {
+  private static Policy policy(DecisionSnapshot snapshot) {
     return snapshot.observations().cluster().policy();
   }
 }

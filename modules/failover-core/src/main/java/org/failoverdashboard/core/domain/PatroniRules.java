@@ -5,14 +5,14 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -52,42 +52,42 @@ public final class PatroniRules {
    * @return the wanted outcome, with a null subject if Patroni is to choose; or REFUSE
    */
   public static Decision decide(
-      Snapshot snapshot, Outcome wanted, @Nullable NodeId target, PatroniCluster patroni) {
-    List<Veto> vetoes = vetoes(snapshot);
+      DecisionSnapshot snapshot, DecisionOutcome wanted, @Nullable NodeId target, PatroniCluster patroni) {
+    List<GuardVeto> vetoes = vetoes(snapshot);
     if (!vetoes.isEmpty()) {
-      String all = vetoes.stream().map(Veto::reason).collect(joining("; "));
-      return decision(snapshot, "vetoed", Outcome.REFUSE, all, null, vetoes);
+      String all = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
+      return decision(snapshot, "vetoed", DecisionOutcome.REFUSE, all, null, vetoes);
     }
     Cluster cluster = snapshot.observations().cluster();
     Node named = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
-    if (named == null && wanted == Outcome.SWITCH_OVER && !anybody(cluster)) {
-      List<Candidate> targets = SwitchoverTargets.of(snapshot, null, Readiness.CLEAR);
+    if (named == null && wanted == DecisionOutcome.SWITCH_OVER && !allNodesPromotable(cluster)) {
+      List<PromotionCandidate> targets = SwitchoverTargets.of(snapshot, null, Readiness.CLEAR);
       named = best(targets, patroni).orElse(null);
       if (named == null) {
-        String why = Candidates.whyNone(targets);
-        return decision(snapshot, "no-target", Outcome.REFUSE, why, null, List.of());
+        String why = CandidateSelector.whyNone(targets);
+        return decision(snapshot, "no-target", DecisionOutcome.REFUSE, why, null, List.of());
       }
     }
     return decide(snapshot, wanted, named, patroni);
   }
 
-  static List<Veto> vetoes(Snapshot snapshot) {
+  static List<GuardVeto> vetoes(DecisionSnapshot snapshot) {
     return SwitchoverGuard.vetoes(snapshot).stream()
         .filter(veto -> GUARDS.contains(veto.guard()))
         .toList();
   }
 
   private static Decision decide(
-      Snapshot snapshot, Outcome wanted, @Nullable Node named, PatroniCluster patroni) {
+      DecisionSnapshot snapshot, DecisionOutcome wanted, @Nullable Node named, PatroniCluster patroni) {
     Optional<Refusal> refusal =
-        wanted == Outcome.FAIL_OVER
+        wanted == DecisionOutcome.FAIL_OVER
             ? failover(snapshot, named, patroni)
             : switchover(named, patroni);
     NodeId subject = named == null ? null : named.id();
     return refusal
         .or(() -> otherLeader(snapshot.observations().cluster(), patroni))
         .or(() -> target(named, patroni))
-        .map(it -> decision(snapshot, it.rule(), Outcome.REFUSE, it.reason(), null, List.of()))
+        .map(it -> decision(snapshot, it.rule(), DecisionOutcome.REFUSE, it.reason(), null, List.of()))
         .orElseGet(() ->
             decision(snapshot, RULE, wanted, asked(wanted, named, patroni), subject, List.of()));
   }
@@ -96,16 +96,16 @@ public final class PatroniRules {
    * Whether Patroni may choose any node. It does not know about closed regions or nodes that the
    * inventory excludes from promotion.
    */
-  private static boolean anybody(Cluster cluster) {
+  private static boolean allNodesPromotable(Cluster cluster) {
     return cluster.nodes().stream().allMatch(node -> node.promotion() == Promotion.ALLOWED);
   }
 
   /**
    * Prefers a target that Patroni accepts; otherwise returns the best, whose refusal is reported.
    */
-  private static Optional<Node> best(List<Candidate> targets, PatroniCluster patroni) {
+  private static Optional<Node> best(List<PromotionCandidate> targets, PatroniCluster patroni) {
     List<Node> eligible =
-        targets.stream().filter(Candidate::eligible).map(Candidate::node).toList();
+        targets.stream().filter(PromotionCandidate::eligible).map(PromotionCandidate::node).toList();
     return eligible.stream()
         .filter(node -> notSynchronous(node, patroni).or(() -> target(node, patroni)).isEmpty())
         .findFirst()
@@ -137,11 +137,11 @@ public final class PatroniRules {
   }
 
   /** Refuses a drill, because Patroni has no operation that switches over and back. */
-  public static Decision drill(Snapshot snapshot) {
+  public static Decision drill(DecisionSnapshot snapshot) {
     return decision(
         snapshot,
         RULE,
-        Outcome.REFUSE,
+        DecisionOutcome.REFUSE,
         "drills are not supported for clusters managed by Patroni; switch over, then"
             + " switch back",
         null,
@@ -149,7 +149,7 @@ public final class PatroniRules {
   }
 
   /** Returns a copy of the decision with Patroni's result. */
-  public static Decision ended(Decision decision, Outcome outcome, String words) {
+  public static Decision withResult(Decision decision, DecisionOutcome outcome, String words) {
     return new Decision(
         RULE,
         outcome,
@@ -163,13 +163,13 @@ public final class PatroniRules {
   }
 
   private static Optional<Refusal> failover(
-      Snapshot snapshot, @Nullable Node named, PatroniCluster patroni) {
-    if (snapshot.observations().primary().filter(NodeObservations::takesWrites).isPresent()) {
+      DecisionSnapshot snapshot, @Nullable Node named, PatroniCluster patroni) {
+    if (snapshot.observations().primary().filter(NodeObservations::acceptsWrites).isPresent()) {
       return Optional.of(
           new Refusal(
               "takes-writes", "the primary accepts writes; use a switchover, which loses no data"));
     }
-    return silence(patroni)
+    return unresponsive(patroni)
         .or(() ->
             named == null
                 ? Optional.of(new Refusal("Patroni requires a target node for a manual failover"))
@@ -181,7 +181,7 @@ public final class PatroniRules {
       return Optional.of(
           new Refusal("primary-not-well", "Patroni reports no leader; use a failover instead"));
     }
-    return silence(patroni)
+    return unresponsive(patroni)
         .or(() ->
             named == null && patroni.paused()
                 ? Optional.of(
@@ -190,7 +190,7 @@ public final class PatroniRules {
         .or(() -> notSynchronous(named, patroni));
   }
 
-  private static Optional<Refusal> silence(PatroniCluster patroni) {
+  private static Optional<Refusal> unresponsive(PatroniCluster patroni) {
     return Optional.ofNullable(patroni.silence())
         .map(why ->
             new Refusal("Patroni manages this cluster, but its API is not responding: " + why));
@@ -229,7 +229,7 @@ public final class PatroniRules {
       return Optional.of(
           new Refusal(named.name() + " cannot be promoted: its Patroni tags exclude it"));
     }
-    return member.well()
+    return member.healthy()
         ? Optional.empty()
         : Optional.of(
             new Refusal(
@@ -240,22 +240,22 @@ public final class PatroniRules {
     return member.state().isEmpty() ? "unknown" : member.state();
   }
 
-  private static String asked(Outcome wanted, @Nullable Node named, PatroniCluster patroni) {
+  private static String asked(DecisionOutcome wanted, @Nullable Node named, PatroniCluster patroni) {
     String from = patroni.leader().map(leader -> " from " + leader.name()).orElse("");
     String to = named == null ? "" : " to " + named.name();
     return "Patroni is asked to "
-        + (wanted == Outcome.FAIL_OVER ? "fail over" : "switch over" + from)
+        + (wanted == DecisionOutcome.FAIL_OVER ? "fail over" : "switch over" + from)
         + to
         + " and makes the final decision";
   }
 
   private static Decision decision(
-      Snapshot snapshot,
+      DecisionSnapshot snapshot,
       String rule,
-      Outcome outcome,
+      DecisionOutcome outcome,
       String reason,
       @Nullable NodeId subject,
-      List<Veto> vetoes) {
+      List<GuardVeto> vetoes) {
     return new Decision(
         rule, outcome, reason, subject, List.of(), null, vetoes, List.of(), snapshot.votes());
   }

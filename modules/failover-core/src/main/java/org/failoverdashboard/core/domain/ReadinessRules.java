@@ -5,16 +5,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -25,10 +25,10 @@ public final class ReadinessRules {
   private ReadinessRules() {}
 
   /** Predicts the decision, taking the findings into account. */
-  public static Decision promise(Snapshot supposed, Readiness readiness) {
+  public static Decision predict(DecisionSnapshot supposed, Readiness readiness) {
     Decision decision = RuleTable.decide(checked(supposed, readiness));
-    List<Veto> vetoes = vetoes(readiness);
-    return decision.outcome() == Outcome.FAIL_OVER && !vetoes.isEmpty()
+    List<GuardVeto> vetoes = vetoes(readiness);
+    return decision.outcome() == DecisionOutcome.FAIL_OVER && !vetoes.isEmpty()
         ? refused(decision, "not-ready", reasons(vetoes), decision.candidates(), vetoes)
         : new Decision(
             decision.rule(),
@@ -46,27 +46,27 @@ public final class ReadinessRules {
    * Treats a standby that cannot be detached as unavailable, also for the quorum. Other blocked
    * standbys are still read, and WAL that only they hold counts as lost.
    */
-  private static Facts checked(Snapshot supposed, Readiness readiness) {
+  private static DecisionFacts checked(DecisionSnapshot supposed, Readiness readiness) {
     Set<NodeId> barred =
-        standbys(supposed, node -> readiness.barring(node, Severity::forbidsFailover).isPresent());
-    Snapshot cut = supposed.without(standbys(supposed, node -> !readiness.canBeCut(node)));
+        standbys(supposed, node -> readiness.standbyBlocker(node, Severity::forbidsFailover).isPresent());
+    DecisionSnapshot cut = supposed.without(standbys(supposed, node -> !readiness.canBeDetached(node)));
     Cluster cluster = cut.observations().cluster();
-    Facts facts =
-        Facts.of(
-            new Snapshot(
+    DecisionFacts facts =
+        DecisionFacts.of(
+            new DecisionSnapshot(
                 cut.observations().with(neverPromoting(cluster, barred)),
                 cut.diagnosis(),
                 cut.votes(),
                 cut.circumstances(),
                 cut.nowNanos()));
-    List<Candidate> candidates =
+    List<PromotionCandidate> candidates =
         facts.candidates().stream()
             .map(it ->
                 barred.contains(it.node().id())
                     ? barred(declared(it, cluster), readiness, Severity::forbidsFailover)
                     : it)
             .toList();
-    return new Facts(
+    return new DecisionFacts(
         cut, facts.electorate(), candidates, facts.loss(), facts.guards(), facts.writable());
   }
 
@@ -78,8 +78,8 @@ public final class ReadinessRules {
   }
 
   /** That candidate with its node as the inventory has it. */
-  private static Candidate declared(Candidate candidate, Cluster cluster) {
-    return new Candidate(
+  private static PromotionCandidate declared(PromotionCandidate candidate, Cluster cluster) {
+    return new PromotionCandidate(
         cluster.node(candidate.node().id()).orElseThrow(),
         candidate.position(),
         candidate.timeline(),
@@ -88,7 +88,7 @@ public final class ReadinessRules {
         candidate.heldUpBy());
   }
 
-  private static Set<NodeId> standbys(Snapshot supposed, Predicate<Node> which) {
+  private static Set<NodeId> standbys(DecisionSnapshot supposed, Predicate<Node> which) {
     return supposed.observations().others().stream()
         .map(NodeObservations::node)
         .filter(which)
@@ -98,10 +98,10 @@ public final class ReadinessRules {
 
   /** Refuses any decision that would change the servers of a monitored-only cluster. */
   public static Decision permitted(Decision decision, Readiness readiness) {
-    if (!decision.outcome().touchesServers() || !readiness.watchedOnly()) {
+    if (!decision.outcome().changesServers() || !readiness.watchedOnly()) {
       return decision;
     }
-    List<Veto> vetoes = vetoes(readiness);
+    List<GuardVeto> vetoes = vetoes(readiness);
     return refused(decision, "watched-only", reasons(vetoes), decision.candidates(), vetoes);
   }
 
@@ -109,21 +109,21 @@ public final class ReadinessRules {
    * Adopts the node that an external manager promoted, even if it lacks data: that manager has
    * accepted the loss.
    */
-  public static Optional<Decision> follow(Snapshot snapshot, Decision decision) {
+  public static Optional<Decision> adoptExternalPromotion(DecisionSnapshot snapshot, Decision decision) {
     ClusterObservations seen = snapshot.observations();
     if (!isUndecided(decision.outcome()) || seen.cluster().paused() || !isLost(snapshot)) {
       return Optional.empty();
     }
     List<NodeObservations> heirs =
-        Succession.usurpers(seen)
-            .filter(node -> node.takesWrites() && Succession.roseWithoutPrimary(seen, node))
+        SuccessorDetector.allExternallyPromoted(seen)
+            .filter(node -> node.acceptsWrites() && SuccessorDetector.promotedAfterPrimaryLoss(seen, node))
             .toList();
-    return heirs.size() == 1 && Succession.strays(seen).size() == 1
+    return heirs.size() == 1 && SuccessorDetector.otherWritableNodes(seen).size() == 1
         ? Optional.of(adopted(decision, heirs.getFirst().node()))
         : Optional.empty();
   }
 
-  private static boolean isUndecided(Outcome outcome) {
+  private static boolean isUndecided(DecisionOutcome outcome) {
     return switch (outcome) {
       case REFUSE, ASK_WITNESSES, WATCH -> true;
       case NOTHING, ADOPT, RELEASE, FENCE, FAIL_OVER, SWITCH_OVER -> false;
@@ -131,7 +131,7 @@ public final class ReadinessRules {
   }
 
   /** After the only standby is promoted, no witness remains to confirm the failure. */
-  private static boolean isLost(Snapshot snapshot) {
+  private static boolean isLost(DecisionSnapshot snapshot) {
     return switch (snapshot.diagnosis().kind()) {
       case PRIMARY_DEAD, NO_PRIMARY -> true;
       case PRIMARY_SUSPECTED ->
@@ -158,7 +158,7 @@ public final class ReadinessRules {
   private static Decision adopted(Decision decision, Node heir) {
     return new Decision(
         "promoted-elsewhere",
-        Outcome.ADOPT,
+        DecisionOutcome.ADOPT,
         heir.name()
             + " was promoted by the cluster's external manager and is adopted as the primary",
         heir.id(),
@@ -184,8 +184,8 @@ public final class ReadinessRules {
   }
 
   private static String afterwards(Decision decision, Readiness readiness) {
-    return decision.outcome() == Outcome.FAIL_OVER
-        ? decision.first().map(first -> afterwards(first.node(), readiness)).orElse("")
+    return decision.outcome() == DecisionOutcome.FAIL_OVER
+        ? decision.bestCandidate().map(first -> afterwards(first.node(), readiness)).orElse("")
         : "";
   }
 
@@ -201,7 +201,7 @@ public final class ReadinessRules {
   }
 
   /** With an external manager, findings that block only automatic failover are vetoes too. */
-  private static List<Veto> vetoes(Readiness readiness) {
+  private static List<GuardVeto> vetoes(Readiness readiness) {
     return vetoes(
         readiness,
         severity ->
@@ -210,19 +210,19 @@ public final class ReadinessRules {
   }
 
   /** Converts the cluster-wide findings of that severity to vetoes. */
-  static List<Veto> vetoes(Readiness readiness, Predicate<Severity> forbids) {
-    return readiness.forbidding(forbids).stream()
-        .map(found -> new Veto(found.check(), clause(found.consequence()), found.remedy()))
+  static List<GuardVeto> vetoes(Readiness readiness, Predicate<Severity> forbids) {
+    return readiness.clusterBlockers(forbids).stream()
+        .map(found -> new GuardVeto(found.check(), clause(found.consequence()), found.remedy()))
         .toList();
   }
 
   /** That candidate, unless a check bars it. */
-  static Candidate barred(Candidate candidate, Readiness readiness, Predicate<Severity> forbids) {
+  static PromotionCandidate barred(PromotionCandidate candidate, Readiness readiness, Predicate<Severity> forbids) {
     Node node = candidate.node();
     return readiness
-        .barring(node, forbids)
+        .standbyBlocker(node, forbids)
         .map(found ->
-            candidate.barred(clause(found.consequence()).substring(node.name().length() + 1)))
+            candidate.withBlocker(clause(found.consequence()).substring(node.name().length() + 1)))
         .orElse(candidate);
   }
 
@@ -231,19 +231,19 @@ public final class ReadinessRules {
     return sentence.substring(0, sentence.length() - 1);
   }
 
-  private static String reasons(List<Veto> vetoes) {
-    return vetoes.stream().map(Veto::reason).collect(Collectors.joining("; "));
+  private static String reasons(List<GuardVeto> vetoes) {
+    return vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
   }
 
   private static Decision refused(
       Decision decision,
       String rule,
       String reason,
-      List<Candidate> candidates,
-      List<Veto> vetoes) {
+      List<PromotionCandidate> candidates,
+      List<GuardVeto> vetoes) {
     return new Decision(
         rule,
-        Outcome.REFUSE,
+        DecisionOutcome.REFUSE,
         reason,
         null,
         candidates,

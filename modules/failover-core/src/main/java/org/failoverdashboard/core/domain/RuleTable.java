@@ -12,16 +12,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Order;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RuleTable {
   /** The rule that restores the upstream of detached standbys. */
-  public static final String LEFT_CUT = "left-cut";
+  public static final String LEFT_DETACHED = "left-cut";
 
   /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
-  static final String WITHOUT_ROOM = "ordered-without-room";
+  static final String REQUESTED_WITHOUT_SPACE = "ordered-without-room";
 
   private RuleTable() {}
 
@@ -46,17 +46,17 @@ public final class RuleTable {
                   "stray-primary",
                   "another node accepts writes on an earlier timeline than the"
                       + " published primary, or alongside it on the same timeline",
-                  facts -> facts.strays().stream().anyMatch(stray -> toFence(facts, stray)),
-                  Outcome.FENCE,
+                  facts -> facts.unpublishedWriters().stream().anyMatch(stray -> toFence(facts, stray)),
+                  DecisionOutcome.FENCE,
                   "a former primary, or a node whose promotion was abandoned, has"
                       + " returned and must not accept writes")
-              .saying(facts -> stray(facts).node().name() + " came back as a primary")
-              .about(RuleTable::stray),
+              .withReason(facts -> stray(facts).node().name() + " came back as a primary")
+              .withSubject(RuleTable::stray),
           row(
               "failover-running",
               "a failover of this cluster is in progress",
               facts -> facts.circumstances().failoverRunning(),
-              Outcome.WATCH,
+              DecisionOutcome.WATCH,
               "only one failover runs per cluster at a time"),
           row(
                   "promoted-elsewhere",
@@ -64,18 +64,18 @@ public final class RuleTable {
                       + " it continues the failed primary's WAL, or the primary or all other"
                       + " nodes replicate from it",
                   facts -> facts.successor().isPresent() && !facts.cluster().paused(),
-                  Outcome.ADOPT,
+                  DecisionOutcome.ADOPT,
                   "a manual promotion is adopted, not reverted")
-              .saying(facts -> successor(facts).node().name() + " was promoted externally")
-              .about(RuleTable::successor),
+              .withReason(facts -> successor(facts).node().name() + " was promoted externally")
+              .withSubject(RuleTable::successor),
           row(
                   "promoted-while-paused",
                   "another node has replaced the published primary, and the cluster is" + " paused",
                   facts -> facts.successor().isPresent(),
-                  Outcome.WATCH,
+                  DecisionOutcome.WATCH,
                   "clients are already routed to it; it is published when the cluster"
                       + " is resumed")
-              .saying(facts ->
+              .withReason(facts ->
                   successor(facts).node().name()
                       + " was promoted externally, and clients are routed to it; resume"
                       + " the cluster to publish it as the primary"),
@@ -83,11 +83,11 @@ public final class RuleTable {
                   "successor-silent",
                   "the node that replaced the published primary is unresponsive, and"
                       + " the published primary accepts writes again",
-                  Facts::successorIsSilent,
-                  Outcome.REFUSE,
+                  DecisionFacts::successorIsUnresponsive,
+                  DecisionOutcome.REFUSE,
                   "clients are not routed to any node, because the former primary lacks"
                       + " the newer commits; only an operator can discard them")
-              .saying(facts -> facts.snapshot().diagnosis().evidence()),
+              .withReason(facts -> facts.snapshot().diagnosis().evidence()),
           row(
                   "competing-primaries",
                   "another node accepts writes alongside the published primary, and is"
@@ -95,19 +95,19 @@ public final class RuleTable {
                   facts ->
                       facts.writable().size() > 1
                           && (facts.primaryWrites() || facts.cluster().primary() == null)
-                          && facts.strays().stream().anyMatch(stray -> !behind(facts, stray)),
-                  Outcome.REFUSE,
+                          && facts.unpublishedWriters().stream().anyMatch(stray -> !behind(facts, stray)),
+                  DecisionOutcome.REFUSE,
                   "each may have commits that the other lacks, so an operator must"
                       + " choose the primary")
-              .saying(RuleTable::competing),
+              .withReason(RuleTable::competing),
           row(
                   "unfenced-primary",
                   "a former primary is running alongside the published primary and"
                       + " cannot be fenced",
                   facts -> facts.primaryWrites() && unfenced(facts).isPresent(),
-                  Outcome.REFUSE,
+                  DecisionOutcome.REFUSE,
                   "writes to it reach no other node, so it must be stopped on its host")
-              .saying(facts -> unfenced(facts).orElseThrow()),
+              .withReason(facts -> unfenced(facts).orElseThrow()),
           row(
                   "first-primary",
                   "the cluster has no published primary, and exactly one node accepts" + " writes",
@@ -115,50 +115,50 @@ public final class RuleTable {
                       facts.cluster().primary() == null
                           && facts.writable().size() == 1
                           && !facts.cluster().paused(),
-                  Outcome.ADOPT,
+                  DecisionOutcome.ADOPT,
                   "the only writable node is the primary")
-              .saying(facts -> facts.writable().getFirst().node().name() + " accepts writes")
-              .about(facts -> facts.writable().getFirst()),
+              .withReason(facts -> facts.writable().getFirst().node().name() + " accepts writes")
+              .withSubject(facts -> facts.writable().getFirst()),
           row(
               "promoted-by-hand",
               "a node started accepting writes after the published primary failed, but"
                   + " lacks some of its WAL",
               facts -> promotedByHand(facts).isPresent(),
-              Outcome.REFUSE,
+              DecisionOutcome.REFUSE,
               "clients may already be using that node, so an operator must decide which"
                   + " data to keep"),
           row(
                   "takes-writes",
                   "a manual failover was requested, but the primary accepts writes",
-                  facts -> facts.order() != null && facts.diagnosis().takesWrites(),
-                  Outcome.REFUSE,
+                  facts -> facts.order() != null && facts.diagnosis().acceptsWrites(),
+                  DecisionOutcome.REFUSE,
                   "a switchover loses no data and cannot cause split brain")
-              .saying(
+              .withReason(
                   facts -> facts.snapshot().diagnosis().evidence() + "; use a switchover instead"),
           row(
               "healthy",
               "the primary accepts writes, and all standbys are streaming",
               facts -> facts.diagnosis() == Kind.HEALTHY,
-              Outcome.NOTHING,
+              DecisionOutcome.NOTHING,
               "no action is needed"),
           row(
               "degraded",
               "the primary accepts writes, but a standby is not streaming",
               facts -> facts.diagnosis() == Kind.DEGRADED,
-              Outcome.WATCH,
+              DecisionOutcome.WATCH,
               "a failover would not bring a standby back"),
           row(
               "commits-stalled",
               "the primary responds, but its commits are waiting for synchronous standbys",
               facts -> facts.diagnosis() == Kind.COMMITS_STALLED,
-              Outcome.WATCH,
+              DecisionOutcome.WATCH,
               "a new primary would wait for the same standbys"),
           row(
               "writes-stalled",
               "the primary responds but cannot complete writes, and either the policy"
                   + " only alerts or it is out of disk space or transaction IDs",
-              facts -> facts.merely(Kind.WRITES_STALLED),
-              Outcome.WATCH,
+              facts -> facts.diagnosedWithoutFailover(Kind.WRITES_STALLED),
+              DecisionOutcome.WATCH,
               "reads still work, so a failover must be enabled in the policy; it would"
                   + " not fix a lack of space, because the standbys hold the same data"),
           row(
@@ -166,62 +166,62 @@ public final class RuleTable {
                   "the published primary is quiesced, no switchover is in progress, and"
                       + " no other node was promoted",
                   facts ->
-                      facts.merely(Kind.NO_PRIMARY)
+                      facts.diagnosedWithoutFailover(Kind.NO_PRIMARY)
                           && quiesced(facts).isPresent()
                           && facts.snapshot().observations().complete()
-                          && Succession.usurper(facts.snapshot().observations()).isEmpty(),
-                  Outcome.RELEASE,
+                          && SuccessorDetector.externallyPromoted(facts.snapshot().observations()).isEmpty(),
+                  DecisionOutcome.RELEASE,
                   "an instance that stalled during a switchover blocked writes after"
                       + " the switchover was rolled back")
-              .saying(facts ->
+              .withReason(facts ->
                   quiesced(facts).orElseThrow().node().name()
                       + " was quiesced for a switchover that has ended")
-              .about(facts -> quiesced(facts).orElseThrow()),
+              .withSubject(facts -> quiesced(facts).orElseThrow()),
           row(
                   "follows-elsewhere",
                   "the cluster has no published primary, and its nodes are standbys of a server"
                       + " outside it",
-                  facts -> facts.merely(Kind.FOLLOWING),
-                  Outcome.NOTHING,
+                  facts -> facts.diagnosedWithoutFailover(Kind.FOLLOWING),
+                  DecisionOutcome.NOTHING,
                   "the cluster is a replica of another cluster, such as a Patroni"
                       + " standby cluster")
-              .saying(facts -> facts.snapshot().diagnosis().evidence()),
+              .withReason(facts -> facts.snapshot().diagnosis().evidence()),
           row(
               "no-primary",
               "neither the published primary nor any other node accepts writes",
-              facts -> facts.merely(Kind.NO_PRIMARY),
-              Outcome.REFUSE,
+              facts -> facts.diagnosedWithoutFailover(Kind.NO_PRIMARY),
+              DecisionOutcome.REFUSE,
               "this is usually deliberate, so an operator must decide"),
           row(
               "primary-rejecting",
               "the primary responds but rejects monitoring connections",
-              facts -> facts.merely(Kind.PRIMARY_REJECTING),
-              Outcome.WATCH,
+              facts -> facts.diagnosedWithoutFailover(Kind.PRIMARY_REJECTING),
+              DecisionOutcome.WATCH,
               "a server that is starting, is out of connection slots or rejects a"
                   + " password is still running"),
           row(
                   "seen-by-others",
                   "this instance cannot reach the primary, but another instance can",
                   facts ->
-                      facts.diagnosis().lost() && !facts.calledFor() && !facts.seenBy().isEmpty(),
-                  Outcome.WATCH,
+                      facts.diagnosis().primaryLost() && !facts.failoverRequired() && !facts.seenBy().isEmpty(),
+                  DecisionOutcome.WATCH,
                   "the problem is this instance's connection, not the primary")
-              .saying(RuleTable::seenByOthers),
+              .withReason(RuleTable::seenByOthers),
           row(
               "primary-unreachable",
               "monitoring cannot reach the primary, but a standby is still streaming" + " from it",
-              facts -> facts.merely(Kind.PRIMARY_UNREACHABLE),
-              Outcome.WATCH,
+              facts -> facts.diagnosedWithoutFailover(Kind.PRIMARY_UNREACHABLE),
+              DecisionOutcome.WATCH,
               "the primary is running, and clients may still reach it"),
           row(
-                  LEFT_CUT,
+                  LEFT_DETACHED,
                   "the primary has been unavailable for the silence limit, no failover"
                       + " is recorded, and all other nodes are standbys without an upstream",
-                  facts -> facts.leftCut() && facts.outOfReach().isEmpty(),
-                  Outcome.ASK_WITNESSES,
+                  facts -> facts.standbysLeftDetached() && facts.unverifiableStandbys().isEmpty(),
+                  DecisionOutcome.ASK_WITNESSES,
                   "a failover whose record was lost detached the standbys; their"
                       + " primary_conninfo is restored so that they can check the primary")
-              .saying(facts ->
+              .withReason(facts ->
                   facts.snapshot().diagnosis().evidence()
                       + "; all standbys were left detached, so their primary_conninfo is"
                       + " being restored"),
@@ -229,115 +229,115 @@ public final class RuleTable {
                   "left-cut-in-part",
                   "the standbys were left detached, and a node is unresponsive or in"
                       + " maintenance",
-                  Facts::leftCut,
-                  Outcome.REFUSE,
+                  DecisionFacts::standbysLeftDetached,
+                  DecisionOutcome.REFUSE,
                   "that node may have been promoted")
-              .saying(facts ->
+              .withReason(facts ->
                   "%s; the reachable standbys have an empty primary_conninfo, and %s may have been promoted; start it, end its maintenance, or fail over manually"
                       .formatted(
                           facts.snapshot().diagnosis().evidence(),
-                          String.join(", ", facts.outOfReach()))),
+                          String.join(", ", facts.unverifiableStandbys()))),
           row(
               "primary-suspected",
               "this instance cannot reach the primary, and the failure is not confirmed",
-              facts -> facts.merely(Kind.PRIMARY_SUSPECTED),
-              Outcome.ASK_WITNESSES,
+              facts -> facts.diagnosedWithoutFailover(Kind.PRIMARY_SUSPECTED),
+              DecisionOutcome.ASK_WITNESSES,
               "the standbys must confirm the failure before a failover starts"),
           row(
                   "vetoed",
                   "a failover is required, but a guard blocks it",
-                  facts -> facts.calledFor() && !facts.vetoes().isEmpty(),
-                  Outcome.REFUSE,
+                  facts -> facts.failoverRequired() && !facts.vetoes().isEmpty(),
+                  DecisionOutcome.REFUSE,
                   "each guard states how to resolve or override it")
-              .saying(facts ->
-                  facts.vetoes().stream().map(Veto::reason).collect(Collectors.joining("; "))),
+              .withReason(facts ->
+                  facts.vetoes().stream().map(GuardVeto::reason).collect(Collectors.joining("; "))),
           row(
-                  CompetingHistories.COMPETING,
+                  TimelineDivergence.COMPETING,
                   "a failover is required, but a standby is on a timeline that the"
                       + " primary was never on",
-                  facts -> facts.calledFor() && facts.competingHistories().isPresent(),
-                  Outcome.REFUSE,
+                  facts -> facts.failoverRequired() && facts.competingHistories().isPresent(),
+                  DecisionOutcome.REFUSE,
                   "each timeline may have commits that the other lacks, so an operator"
                       + " must choose one")
-              .saying(facts -> facts.competingHistories().map(Refusal::reason).orElse("")),
+              .withReason(facts -> facts.competingHistories().map(FailoverRefusal::reason).orElse("")),
           row(
                   "no-candidate",
                   "a failover is required, but no standby can be promoted",
-                  facts -> facts.calledFor() && facts.loss() == null,
-                  Outcome.REFUSE,
+                  facts -> facts.failoverRequired() && facts.loss() == null,
+                  DecisionOutcome.REFUSE,
                   "a failover needs an eligible standby")
-              .saying(facts -> Candidates.whyNone(facts.candidates())),
+              .withReason(facts -> CandidateSelector.whyNone(facts.candidates())),
           row(
-                  Losses.LOSS,
+                  DataLossEstimator.LOSS,
                   "a failover is required, but it may lose more data than the policy allows",
-                  facts -> facts.calledFor() && refusedBy(facts, Losses.LOSS),
-                  Outcome.REFUSE,
+                  facts -> facts.failoverRequired() && refusedBy(facts, DataLossEstimator.LOSS),
+                  DecisionOutcome.REFUSE,
                   "only an operator or the policy can accept the loss of acknowledged" + " commits")
-              .saying(facts -> facts.lossRefused().map(Refusal::reason).orElse("")),
+              .withReason(facts -> facts.lossRefused().map(FailoverRefusal::reason).orElse("")),
           row(
-                  Losses.UNSTOPPED,
+                  DataLossEstimator.SPLIT_BRAIN_RISK,
                   "a failover is required, but the primary may still be running, and"
                       + " detaching its standbys would not block all its commits",
-                  facts -> facts.calledFor() && refusedBy(facts, Losses.UNSTOPPED),
-                  Outcome.REFUSE,
+                  facts -> facts.failoverRequired() && refusedBy(facts, DataLossEstimator.SPLIT_BRAIN_RISK),
+                  DecisionOutcome.REFUSE,
                   "it could keep acknowledging writes alongside the new primary (split" + " brain)")
-              .saying(facts -> facts.lossRefused().map(Refusal::reason).orElse("")),
+              .withReason(facts -> facts.lossRefused().map(FailoverRefusal::reason).orElse("")),
           row(
-                  WITHOUT_ROOM,
+                  REQUESTED_WITHOUT_SPACE,
                   "an operator requested the failover of a primary that is out of disk"
                       + " space or transaction IDs, without the no-room override",
                   facts ->
-                      facts.calledFor()
+                      facts.failoverRequired()
                           && facts.order() != null
                           && facts.diagnosis() == Kind.WRITES_STALLED
-                          && facts.snapshot().observations().lackRoom()
-                          && !Order.lifted(facts.order(), Obstacles.NO_ROOM),
-                  Outcome.FAIL_OVER,
+                          && facts.snapshot().observations().primaryOutOfSpace()
+                          && !ManualFailoverRequest.isOverridden(facts.order(), OperationBlockers.NO_SPACE),
+                  DecisionOutcome.FAIL_OVER,
                   "the request is executed; a dry run warns that the standbys hold the"
                       + " same data")
-              .saying(RuleTable::ordered),
+              .withReason(RuleTable::requestReason),
           row(
                   "ordered",
                   "an operator requested the failover, and no remaining guard or rule"
                       + " blocks it",
-                  facts -> facts.calledFor() && facts.order() != null,
-                  Outcome.FAIL_OVER,
+                  facts -> facts.failoverRequired() && facts.order() != null,
+                  DecisionOutcome.FAIL_OVER,
                   "the operator has accepted the risk of each override")
-              .saying(RuleTable::ordered),
+              .withReason(RuleTable::requestReason),
           row(
                   "writes-given-up",
                   "the primary responds but cannot complete writes, and the policy"
                       + " requires a failover in that case",
-                  facts -> facts.calledFor() && facts.diagnosis() == Kind.WRITES_STALLED,
-                  Outcome.FAIL_OVER,
+                  facts -> facts.failoverRequired() && facts.diagnosis() == Kind.WRITES_STALLED,
+                  DecisionOutcome.FAIL_OVER,
                   "the policy gives restoring writes priority over uninterrupted reads")
-              .saying(RuleTable::dead),
+              .withReason(RuleTable::dead),
           row(
                   "primary-dead",
                   "the primary is confirmed down, and nothing blocks a failover",
-                  Facts::calledFor,
-                  Outcome.FAIL_OVER,
+                  DecisionFacts::failoverRequired,
+                  DecisionOutcome.FAIL_OVER,
                   "the probe, the standbys and the required number of instances all"
                       + " confirm the failure")
-              .saying(RuleTable::dead),
+              .withReason(RuleTable::dead),
           row(
                   "stray-left-alone",
                   "a node accepts writes on an earlier timeline, but it is in"
                       + " maintenance or has a different system identifier, or the cluster is"
                       + " paused",
-                  facts -> facts.strays().stream().anyMatch(stray -> behind(facts, stray)),
-                  Outcome.REFUSE,
+                  facts -> facts.unpublishedWriters().stream().anyMatch(stray -> behind(facts, stray)),
+                  DecisionOutcome.REFUSE,
                   "an operator may be working on it, so it is reported but not fenced")
-              .saying(RuleTable::leftAlone),
+              .withReason(RuleTable::notFencedReason),
           row(
               "unknown",
               "there are too few observations",
               facts -> true,
-              Outcome.WATCH,
+              DecisionOutcome.WATCH,
               "no action is taken without evidence"));
 
-  /** Applies the first matching rule. Most callers use {@link Snapshot#decide}. */
-  public static Decision decide(Facts facts) {
+  /** Applies the first matching rule. Most callers use {@link DecisionSnapshot#decide}. */
+  public static Decision decide(DecisionFacts facts) {
     Rule rule = ROWS.stream().filter(row -> row.applies().test(facts)).findFirst().orElseThrow();
     return new Decision(
         rule.id(),
@@ -357,13 +357,13 @@ public final class RuleTable {
    *
    * @param decision the decision for this snapshot
    */
-  public static Decision lasting(Snapshot snapshot, Decision decision) {
+  public static Decision afterTimedGuards(DecisionSnapshot snapshot, Decision decision) {
     return decision.vetoes().stream()
-        .map(Veto::passesInMs)
+        .map(GuardVeto::passesInMs)
         .filter(Objects::nonNull)
         .max(Comparator.naturalOrder())
         .map(last -> snapshot.after(Duration.ofMillis(last + 1)).decide())
-        .filter(later -> later.outcome() != Outcome.FAIL_OVER)
+        .filter(later -> later.outcome() != DecisionOutcome.FAIL_OVER)
         .orElse(decision);
   }
 
@@ -372,61 +372,61 @@ public final class RuleTable {
    *
    * @param decision the decision for this snapshot
    */
-  public static Optional<Duration> failsOverIn(Snapshot snapshot, Decision decision) {
+  public static Optional<Duration> failsOverIn(DecisionSnapshot snapshot, Decision decision) {
     List<Long> remaining =
-        decision.vetoes().stream().map(Veto::passesInMs).filter(Objects::nonNull).toList();
+        decision.vetoes().stream().map(GuardVeto::passesInMs).filter(Objects::nonNull).toList();
     if (remaining.isEmpty() || remaining.size() < decision.vetoes().size()) {
       return Optional.empty();
     }
     Duration all = Duration.ofMillis(Collections.max(remaining) + 1);
-    return snapshot.after(all).decide().outcome() == Outcome.FAIL_OVER
+    return snapshot.after(all).decide().outcome() == DecisionOutcome.FAIL_OVER
         ? Optional.of(all)
         : Optional.empty();
   }
 
   /** Returns the published primary if it is quiesced, unless a pause or maintenance protects it. */
-  private static Optional<NodeObservations> quiesced(Facts facts) {
+  private static Optional<NodeObservations> quiesced(DecisionFacts facts) {
     return facts
         .snapshot()
         .observations()
         .primary()
         .filter(primary -> !primary.node().maintenance() && !facts.cluster().paused())
-        .filter(primary -> primary.current().filter(WaitForNobody::quiesces).isPresent());
+        .filter(primary -> primary.current().filter(FencingStandbyNames::isQuiesced).isPresent());
   }
 
-  private static NodeObservations successor(Facts facts) {
+  private static NodeObservations successor(DecisionFacts facts) {
     return facts.successor().orElseThrow();
   }
 
   /** Finds a manually promoted node, unless the request overrides competing timelines. */
-  private static Optional<NodeObservations> promotedByHand(Facts facts) {
+  private static Optional<NodeObservations> promotedByHand(DecisionFacts facts) {
     boolean primaryGone =
         facts.diagnosis() == Kind.PRIMARY_DEAD || facts.diagnosis() == Kind.NO_PRIMARY;
-    boolean passedOver = Order.lifted(facts.order(), CompetingHistories.COMPETING);
+    boolean passedOver = ManualFailoverRequest.isOverridden(facts.order(), TimelineDivergence.COMPETING);
     return primaryGone && !passedOver
-        ? facts.strays().stream()
+        ? facts.unpublishedWriters().stream()
             .filter(stray -> ahead(facts, stray) && ofThisDatabase(facts, stray))
-            .filter(stray -> Succession.roseWithoutPrimary(facts.snapshot().observations(), stray))
+            .filter(stray -> SuccessorDetector.promotedAfterPrimaryLoss(facts.snapshot().observations(), stray))
             .findFirst()
         : Optional.empty();
   }
 
   /** Describes a former primary that cannot be fenced and may be accepting writes. */
-  private static Optional<String> unfenced(Facts facts) {
+  private static Optional<String> unfenced(DecisionFacts facts) {
     return facts.circumstances().unfenced().stream()
         .flatMap(known ->
             facts.snapshot().observations().node(known.node()).stream()
-                .filter(node -> node.takesWrites() || Succession.letsUsNotIn(node))
+                .filter(node -> node.acceptsWrites() || SuccessorDetector.rejectsProbes(node))
                 .map(node -> unfenced(node, known.why())))
         .findFirst()
         .or(() ->
-            facts.merely(Kind.TWO_PRIMARIES) && facts.strays().isEmpty()
+            facts.diagnosedWithoutFailover(Kind.TWO_PRIMARIES) && facts.unpublishedWriters().isEmpty()
                 ? Optional.of(facts.snapshot().diagnosis().evidence())
                 : Optional.empty());
   }
 
   private static String unfenced(NodeObservations old, String why) {
-    return old.takesWrites()
+    return old.acceptsWrites()
         ? old.node().name()
             + " accepts writes alongside the published primary and could not be fenced: "
             + why
@@ -437,11 +437,11 @@ public final class RuleTable {
             + "; stop PostgreSQL on its host, or let Failover Dashboard connect and fence it";
   }
 
-  private static boolean ahead(Facts facts, NodeObservations stray) {
+  private static boolean ahead(DecisionFacts facts, NodeObservations stray) {
     return stray.current().map(ServerState::timeline).orElse(0) > facts.publishedTimeline();
   }
 
-  private static boolean behind(Facts facts, NodeObservations stray) {
+  private static boolean behind(DecisionFacts facts, NodeObservations stray) {
     return stray.current().map(ServerState::timeline).orElse(0) < facts.publishedTimeline();
   }
 
@@ -449,20 +449,20 @@ public final class RuleTable {
    * Two nodes promoted from the same timeline choose the same new timeline number. The published
    * one wins as long as it accepts writes.
    */
-  private static boolean beside(Facts facts, NodeObservations stray) {
-    return facts.writable().size() > facts.strays().size()
+  private static boolean beside(DecisionFacts facts, NodeObservations stray) {
+    return facts.writable().size() > facts.unpublishedWriters().size()
         && stray.current().map(ServerState::timeline).orElse(0) == facts.publishedTimeline();
   }
 
-  private static NodeObservations stray(Facts facts) {
-    return facts.strays().stream().filter(it -> toFence(facts, it)).findFirst().orElseThrow();
+  private static NodeObservations stray(DecisionFacts facts) {
+    return facts.unpublishedWriters().stream().filter(it -> toFence(facts, it)).findFirst().orElseThrow();
   }
 
-  private static boolean toFence(Facts facts, NodeObservations stray) {
-    return (behind(facts, stray) || beside(facts, stray)) && whyLeftAlone(facts, stray) == null;
+  private static boolean toFence(DecisionFacts facts, NodeObservations stray) {
+    return (behind(facts, stray) || beside(facts, stray)) && whyNotFenced(facts, stray) == null;
   }
 
-  private static @Nullable String whyLeftAlone(Facts facts, NodeObservations stray) {
+  private static @Nullable String whyNotFenced(DecisionFacts facts, NodeObservations stray) {
     if (facts.cluster().paused()) {
       return "the cluster is paused";
     }
@@ -476,25 +476,25 @@ public final class RuleTable {
     return ofThisDatabase(facts, stray) ? null : "it has a different system identifier";
   }
 
-  private static boolean ofThisDatabase(Facts facts, NodeObservations stray) {
+  private static boolean ofThisDatabase(DecisionFacts facts, NodeObservations stray) {
     return stray
         .current()
         .filter(state -> state.systemIdentifier().equals(facts.publishedDatabase()))
         .isPresent();
   }
 
-  private static String leftAlone(Facts facts) {
-    return facts.strays().stream()
+  private static String notFencedReason(DecisionFacts facts) {
+    return facts.unpublishedWriters().stream()
         .filter(stray -> behind(facts, stray))
         .map(stray ->
             stray.node().name()
                 + " came back as a primary and is not fenced: "
-                + whyLeftAlone(facts, stray))
+                + whyNotFenced(facts, stray))
         .collect(Collectors.joining("; "));
   }
 
-  private static String competing(Facts facts) {
-    String beside = Succession.whyNobody(facts.snapshot().observations());
+  private static String competing(DecisionFacts facts) {
+    String beside = SuccessorDetector.whyNoSuccessor(facts.snapshot().observations());
     return facts.writable().stream()
         .map(node ->
             node.node().name()
@@ -503,30 +503,30 @@ public final class RuleTable {
         .collect(Collectors.joining(" and ", "multiple nodes accept writes: ", beside));
   }
 
-  private static String seenByOthers(Facts facts) {
+  private static String seenByOthers(DecisionFacts facts) {
     return facts.snapshot().diagnosis().evidence()
         + "; the primary still responds to instance "
         + String.join(", ", facts.seenBy())
         + ", so the problem is its connection to instance "
         + facts.snapshot().votes().stream()
-            .filter(vote -> !vote.seesPrimary())
-            .map(Vote::observer)
+            .filter(vote -> !vote.reachesPrimary())
+            .map(InstanceVote::observer)
             .collect(Collectors.joining(", "));
   }
 
-  private static boolean refusedBy(Facts facts, String rule) {
+  private static boolean refusedBy(DecisionFacts facts, String rule) {
     return facts.lossRefused().filter(refusal -> refusal.rule().equals(rule)).isPresent();
   }
 
-  private static String ordered(Facts facts) {
-    Order order = Objects.requireNonNull(facts.order());
-    return "requested by %s: %s; %s".formatted(order.actor().name(), order.reason(), dead(facts));
+  private static String requestReason(DecisionFacts facts) {
+    ManualFailoverRequest failoverRequest = Objects.requireNonNull(facts.order());
+    return "requested by %s: %s; %s".formatted(failoverRequest.actor().name(), failoverRequest.reason(), dead(facts));
   }
 
-  private static String dead(Facts facts) {
+  private static String dead(DecisionFacts facts) {
     String next = facts.candidates().getFirst().node().name();
-    Loss loss = facts.loss();
-    String lost = loss == null ? "" : ", " + loss.sentence();
+    DataLoss loss = facts.loss();
+    String lost = loss == null ? "" : ", " + loss.describe();
     String barred =
         facts.candidates().stream()
             .filter(candidate -> candidate.blockedBy() != null)
@@ -552,15 +552,15 @@ public final class RuleTable {
   record Rule(
       String id,
       String condition,
-      Predicate<Facts> applies,
-      Outcome outcome,
+      Predicate<DecisionFacts> applies,
+      DecisionOutcome outcome,
       String why,
-      Function<Facts, String> reason,
-      Function<Facts, @Nullable NodeId> subject) {
+      Function<DecisionFacts, String> reason,
+      Function<DecisionFacts, @Nullable NodeId> subject) {
 
     /** Creates a rule whose reason is the evidence of the diagnosis. */
     static Rule row(
-        String id, String condition, Predicate<Facts> applies, Outcome outcome, String why) {
+        String id, String condition, Predicate<DecisionFacts> applies, DecisionOutcome outcome, String why) {
       return new Rule(
           id,
           condition,
@@ -571,11 +571,11 @@ public final class RuleTable {
           facts -> null);
     }
 
-    Rule saying(Function<Facts, String> sentence) {
+    Rule withReason(Function<DecisionFacts, String> sentence) {
       return new Rule(id, condition, applies, outcome, why, sentence, subject);
     }
 
-    Rule about(Function<Facts, NodeObservations> node) {
+    Rule withSubject(Function<DecisionFacts, NodeObservations> node) {
       return new Rule(
           id, condition, applies, outcome, why, reason, facts -> node.apply(facts).node().id());
     }

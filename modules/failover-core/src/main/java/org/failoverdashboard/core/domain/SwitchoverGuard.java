@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
 /** The safety checks that can block a switchover, whatever its target. */
 enum SwitchoverGuard {
-  PAUSED("resume the cluster", snapshot -> Guard.paused(snapshot.observations().cluster())),
+  PAUSED("resume the cluster", snapshot -> FailoverGuard.paused(snapshot.observations().cluster())),
 
   FAILOVER_RUNNING(
       "wait until it has finished",
@@ -65,17 +65,17 @@ enum SwitchoverGuard {
   PRIMARY_IN_MAINTENANCE(
       "take the primary out of maintenance",
       snapshot ->
-          Guard.maintained(snapshot)
+          FailoverGuard.primaryInMaintenance(snapshot)
               .map(node ->
                   "the primary is in maintenance"
-                      + HandsOff.told(node.maintainedBy())
+                      + Suspension.describe(node.maintainedBy())
                       + " and must not be changed")
               .orElse(null));
 
   private final String override;
-  private final Function<Snapshot, @Nullable String> reason;
+  private final Function<DecisionSnapshot, @Nullable String> reason;
 
-  SwitchoverGuard(String override, Function<Snapshot, @Nullable String> reason) {
+  SwitchoverGuard(String override, Function<DecisionSnapshot, @Nullable String> reason) {
     this.override = override;
     this.reason = reason;
   }
@@ -84,12 +84,12 @@ enum SwitchoverGuard {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  static List<Veto> vetoes(Snapshot snapshot) {
+  static List<GuardVeto> vetoes(DecisionSnapshot snapshot) {
     return Arrays.stream(values()).flatMap(guard -> guard.veto(snapshot)).toList();
   }
 
-  private Stream<Veto> veto(Snapshot snapshot) {
+  private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {
     String because = reason.apply(snapshot);
-    return because == null ? Stream.empty() : Stream.of(new Veto(id(), because, override));
+    return because == null ? Stream.empty() : Stream.of(new GuardVeto(id(), because, override));
   }
 }

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.text.Amounts;
+import org.failoverdashboard.regions.api.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SwitchoverTargets {
   /** The maximum lag in bytes: one default WAL segment. Writes are blocked while it is sent. */
-  static final long MOST_LAG = 16L << 20;
+  static final long MAX_LAG_BYTES = 16L << 20;
 
-  private static final List<BiFunction<Snapshot, NodeObservations, @Nullable String>> BARS =
+  private static final List<BiFunction<DecisionSnapshot, NodeObservations, @Nullable String>> BARS =
       List.of(
           SwitchoverTargets::doesNotStream,
           SwitchoverTargets::isTooFarBehind,
@@ -41,9 +41,9 @@ public final class SwitchoverTargets {
    *
    * @param wanted the requested standby; null if any may be chosen
    */
-  static List<Candidate> of(Snapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
+  static List<PromotionCandidate> of(DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     Policy policy = snapshot.observations().cluster().policy();
-    return Facts.of(snapshot).candidates().stream()
+    return DecisionFacts.of(snapshot).candidates().stream()
         .map(candidate -> leaving(candidate, wanted))
         .map(candidate -> judged(snapshot, candidate))
         .map(candidate ->
@@ -52,7 +52,7 @@ public final class SwitchoverTargets {
                 : candidate)
         .map(candidate ->
             candidate.eligible() && wanted != null && !wanted.equals(candidate.node().id())
-                ? candidate.barred("is not the requested target")
+                ? candidate.withBlocker("is not the requested target")
                 : candidate)
         .sorted(preference(policy))
         .toList();
@@ -63,7 +63,7 @@ public final class SwitchoverTargets {
    * synchronous standbys or all standbys are already streaming. These are the conditions that
    * resolve on their own after a start.
    */
-  public static boolean keepsUp(Snapshot snapshot, NodeId standby) {
+  public static boolean isCaughtUp(DecisionSnapshot snapshot, NodeId standby) {
     return snapshot
         .observations()
         .node(standby)
@@ -79,17 +79,17 @@ public final class SwitchoverTargets {
    * Unlike a failover, a switchover never moves the primary into a closed region, and keeps it in
    * one only for an explicit target.
    */
-  private static Candidate leaving(Candidate candidate, @Nullable NodeId wanted) {
+  private static PromotionCandidate leaving(PromotionCandidate candidate, @Nullable NodeId wanted) {
     Node node = candidate.node();
     boolean stays = candidate.eligible() && wanted == null && node.promotion() == Promotion.CLOSED;
-    boolean enters = Candidates.closed(node).equals(candidate.blockedBy());
+    boolean enters = CandidateSelector.closed(node).equals(candidate.blockedBy());
     return stays || enters
-        ? candidate.barred(
+        ? candidate.withBlocker(
             "is in region " + node.region() + ", which is closed; fail back the region first")
         : candidate;
   }
 
-  private static Candidate judged(Snapshot snapshot, Candidate candidate) {
+  private static PromotionCandidate judged(DecisionSnapshot snapshot, PromotionCandidate candidate) {
     if (!candidate.eligible()) {
       return candidate;
     }
@@ -99,48 +99,48 @@ public final class SwitchoverTargets {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    return candidate.barred(bar);
+    return candidate.withBlocker(bar);
   }
 
-  private static @Nullable String doesNotStream(Snapshot snapshot, NodeObservations target) {
+  private static @Nullable String doesNotStream(DecisionSnapshot snapshot, NodeObservations target) {
     if (!streams(target)) {
       return "is not streaming from the primary";
     }
-    return LostStandby.feeder(snapshot.observations(), target)
+    return RepointCandidate.upstreamStandby(snapshot.observations(), target)
         .map(feeder -> "streams from " + feeder.name() + ", not from the primary")
         .orElse(null);
   }
 
-  private static @Nullable String isTooFarBehind(Snapshot snapshot, NodeObservations target) {
+  private static @Nullable String isTooFarBehind(DecisionSnapshot snapshot, NodeObservations target) {
     long behind =
         position(snapshot.observations().primary())
             .flatMap(primary ->
                 position(Optional.of(target))
                     .map(own -> primary.position().bytesAheadOf(own.position())))
             .orElse(Long.MAX_VALUE);
-    return behind <= MOST_LAG
+    return behind <= MAX_LAG_BYTES
         ? null
         : "is %s behind the primary, and the limit for a switchover is %s"
-            .formatted(Amounts.bytes(behind), Amounts.bytes(MOST_LAG));
+            .formatted(UnitFormat.bytes(behind), UnitFormat.bytes(MAX_LAG_BYTES));
   }
 
   /** A standby must replay all received WAL before it accepts writes. */
-  private static @Nullable String isHeldUp(Snapshot snapshot, NodeObservations target) {
+  private static @Nullable String isHeldUp(DecisionSnapshot snapshot, NodeObservations target) {
     String heldUpBy =
-        target.current().map(ServerState::recovery).map(Recovery::heldUpBy).orElse(null);
-    return heldUpBy == null || heldUpBy.equals(Recovery.BY_SESSIONS)
+        target.current().map(ServerState::recovery).map(ReplayProgress::heldUpBy).orElse(null);
+    return heldUpBy == null || heldUpBy.equals(ReplayProgress.BY_SESSIONS)
         ? null
         : "would be slow to promote: " + heldUpBy;
   }
 
   /** The former primary does not count, because it rejoins later. */
-  private static @Nullable String wouldWaitForStandbys(Snapshot snapshot, NodeObservations target) {
+  private static @Nullable String wouldWaitForStandbys(DecisionSnapshot snapshot, NodeObservations target) {
     List<Node> followers =
         snapshot.observations().others().stream()
             .filter(SwitchoverTargets::streams)
             .map(NodeObservations::node)
             .toList();
-    return Quorum.whyPromotedWaits(snapshot, target.node().id(), followers)
+    return SynchronousQuorumCheck.whyPromotedWaits(snapshot, target.node().id(), followers)
         .map(lacking -> lacking + ", until the former primary has rejoined")
         .orElse(null);
   }
@@ -153,10 +153,10 @@ public final class SwitchoverTargets {
     return node.flatMap(NodeObservations::current);
   }
 
-  private static Comparator<Candidate> preference(Policy policy) {
-    return Comparator.comparing(Candidate::eligible)
+  private static Comparator<PromotionCandidate> preference(Policy policy) {
+    return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(candidate -> candidate.heldUpBy() == null)
-        .thenComparing(Candidate::synchronous)
+        .thenComparing(PromotionCandidate::synchronous)
         .reversed()
         .thenComparing(candidate -> regionRank(policy, candidate.node()))
         .thenComparing(candidate -> -candidate.node().priority())

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.CommitWait;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Loss;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * The synchronous quorum of the former primary: which standbys could confirm a commit, and how many
  * had to.
  *
- * <p>Assumes that sessions do not lower {@code synchronous_commit}; {@link Loss.Unwaited} covers
+ * <p>Assumes that sessions do not lower {@code synchronous_commit}; {@link DataLoss.Unwaited} covers
  * those that do.
  *
  * @param needed W: how many must flush a commit before it is acknowledged; 0 if none
@@ -32,7 +32,7 @@ record SynchronousStandbys(
     Set<String> members,
     List<String> unknown,
     boolean anyReceiver,
-    CommitWait waited) {
+    SynchronousCommitConfig waited) {
 
   /**
    * The levels of {@code synchronous_commit} that never wait for a standby (PostgreSQL manual,
@@ -40,21 +40,21 @@ record SynchronousStandbys(
    */
   private static final Set<String> LOCAL = Set.of("local", "off");
 
-  static SynchronousStandbys of(Electorate electorate) {
-    CommitWait waited = electorate.waited();
+  static SynchronousStandbys of(PreFailoverTopology preFailoverTopology) {
+    SynchronousCommitConfig waited = preFailoverTopology.waited();
     SynchronousSetting setting = SynchronousSetting.of(waited.standbyNames());
     List<String> receivers = folded(waited.receivers());
     List<String> standbys =
-        folded(electorate.standbys().stream().map(node -> waited.nameOf(node)).toList());
+        folded(preFailoverTopology.standbys().stream().map(node -> waited.nameOf(node)).toList());
     Set<String> members = new LinkedHashSet<>(setting.names());
-    namesOfThePrimary(electorate)
+    namesOfThePrimary(preFailoverTopology)
         .filter(members::contains)
         .filter(name -> !receivers.contains(name) && !standbys.contains(name))
         .findFirst()
         .ifPresent(members::remove);
     return new SynchronousStandbys(
         LOCAL.contains(waited.level()) ? 0 : setting.needed(),
-        members.stream().mapToInt(name -> bearers(name, receivers, standbys)).sum(),
+        members.stream().mapToInt(name -> receiverCount(name, receivers, standbys)).sum(),
         Set.copyOf(members),
         members.stream().filter(name -> !standbys.contains(name)).toList(),
         setting.anyReceiver(),
@@ -65,7 +65,7 @@ record SynchronousStandbys(
    * Several receivers can share a name, and each counts (PostgreSQL manual, 19.6.2), including
    * those outside the inventory.
    */
-  private static int bearers(String name, List<String> receivers, List<String> standbys) {
+  private static int receiverCount(String name, List<String> receivers, List<String> standbys) {
     long seen = receivers.stream().filter(name::equals).count();
     long known = standbys.stream().filter(name::equals).count();
     return (int) Math.max(1, Math.max(seen, known));
@@ -75,17 +75,17 @@ record SynchronousStandbys(
    * All servers usually share the setting, so it also lists the primary. Its name must be guessed
    * if it was never a standby.
    */
-  private static Stream<String> namesOfThePrimary(Electorate electorate) {
-    CommitWait waited = electorate.waited();
-    List<StandbyName.Named> others =
-        electorate.standbys().stream()
-            .map(node -> new StandbyName.Named(fold(node.name()), fold(waited.nameOf(node))))
+  private static Stream<String> namesOfThePrimary(PreFailoverTopology preFailoverTopology) {
+    SynchronousCommitConfig waited = preFailoverTopology.waited();
+    List<StandbyNameResolver.Named> others =
+        preFailoverTopology.standbys().stream()
+            .map(node -> new StandbyNameResolver.Named(fold(node.name()), fold(waited.nameOf(node))))
             .toList();
-    return electorate.cluster().node(electorate.oldPrimary()).stream()
+    return preFailoverTopology.cluster().node(preFailoverTopology.oldPrimary()).stream()
         .flatMap(node ->
             Stream.concat(
                 Stream.of(fold(waited.nameOf(node))),
-                StandbyName.likely(fold(node.name()), others)));
+                StandbyNameResolver.likelyNames(fold(node.name()), others)));
   }
 
   boolean counts(Node node) {

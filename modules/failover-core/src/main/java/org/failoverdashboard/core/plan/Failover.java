@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.core.domain.Candidates;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.plan.FailoverState.Trigger;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
@@ -38,56 +38,56 @@ public final class Failover {
   /**
    * The promotion timeout while other candidates exist. A promotion normally takes milliseconds.
    */
-  private static final Duration SOON = Duration.ofSeconds(4);
+  private static final Duration FIRST_PROMOTION_TIMEOUT = Duration.ofSeconds(4);
 
   /**
    * A promotion requests about six files from the archive in sequence. Within this time, starting
    * over with another slow candidate would not be faster.
    */
-  private static final Duration ALL_FILES = Duration.ofSeconds(12);
+  private static final Duration ARCHIVE_FETCH_TIMEOUT = Duration.ofSeconds(12);
 
-  private final Claim claim;
-  private final Servers servers;
-  private final Ledger ledger;
-  private final Together together;
-  private final FailoverReport report;
-  private final Counsel counsel;
-  private final Patience patience;
-  private final Mandate mandate;
-  private final OldPrimary oldPrimary;
-  private final FirstWrite firstWrite;
+  private final FailoverClaim claim;
+  private final NodeOperations nodeOperations;
+  private final FailoverLog failoverLog;
+  private final ParallelExecutor executor;
+  private final FailoverListener report;
+  private final FailoverAdvisor advisor;
+  private final StepTimeouts timeouts;
+  private final StepAuthorizer stepAuthorizer;
+  private final FormerPrimaryFencer formerPrimaryFencer;
+  private final FirstWriteCheck firstWriteCheck;
   private final FailoverStandbys standbys;
 
   private FailoverState state = FailoverState.CLAIMED;
   private Duration waitedForRecovery = Duration.ZERO;
 
   public Failover(
-      Claim claim,
-      Servers servers,
-      Ledger ledger,
-      Together together,
-      FailoverReport report,
-      Counsel counsel,
+      FailoverClaim claim,
+      NodeOperations nodeOperations,
+      FailoverLog failoverLog,
+      ParallelExecutor parallelExecutor,
+      FailoverListener report,
+      FailoverAdvisor failoverAdvisor,
       Time time,
-      Patience patience) {
+      StepTimeouts stepTimeouts) {
     this.claim = claim;
-    this.servers = servers;
-    this.ledger = ledger;
-    this.together = together;
+    this.nodeOperations = nodeOperations;
+    this.failoverLog = failoverLog;
+    this.executor = parallelExecutor;
     this.report = report;
-    this.counsel = counsel;
-    this.patience = patience;
-    this.mandate = new Mandate(claim, ledger, report, time, patience.intent());
-    this.oldPrimary = new OldPrimary(claim.electorate(), servers, together, mandate, time);
-    this.firstWrite = new FirstWrite(claim, servers, ledger, mandate, report, patience);
+    this.advisor = failoverAdvisor;
+    this.timeouts = stepTimeouts;
+    this.stepAuthorizer = new StepAuthorizer(claim, failoverLog, report, time, stepTimeouts.intent());
+    this.formerPrimaryFencer = new FormerPrimaryFencer(claim.electorate(), nodeOperations, parallelExecutor, stepAuthorizer, time);
+    this.firstWriteCheck = new FirstWriteCheck(claim, nodeOperations, failoverLog, stepAuthorizer, report, stepTimeouts);
     this.standbys =
-        new FailoverStandbys(claim, servers, ledger, together, mandate, report, patience);
+        new FailoverStandbys(claim, nodeOperations, failoverLog, parallelExecutor, stepAuthorizer, report, stepTimeouts);
   }
 
   /** Queries the upstream of each standby. This changes nothing and needs no claim. */
-  public static Together.Pending<Servers.Upstream> ask(
-      Electorate electorate, Servers servers, Together together) {
-    return together.begin(FailoverStandbys.cuttable(electorate).toList(), servers::upstream);
+  public static ParallelExecutor.Pending<NodeOperations.Upstream> prefetchUpstreams(
+      PreFailoverTopology preFailoverTopology, NodeOperations nodeOperations, ParallelExecutor parallelExecutor) {
+    return parallelExecutor.begin(FailoverStandbys.detachable(preFailoverTopology).toList(), nodeOperations::upstream);
   }
 
   /**
@@ -95,32 +95,32 @@ public final class Failover {
    *
    * @param upstreams queried while the claim was recorded
    */
-  public FailoverEnd begin(Together.Pending<Servers.Upstream> upstreams)
+  public FailoverResult begin(ParallelExecutor.Pending<NodeOperations.Upstream> upstreams)
       throws InterruptedException {
     standbys.usePrefetched(upstreams);
     String manager =
         upstreams.await().values().stream()
-            .filter(upstream -> electorate().mayBeCopied(upstream.database()))
-            .map(Servers.Upstream::manager)
+            .filter(upstream -> topology().matchesSystemIdentifier(upstream.database()))
+            .map(NodeOperations.Upstream::manager)
             .filter(name -> !name.isEmpty())
             .findFirst()
             .orElse(null);
     return manager == null
-        ? carryOn(Progress.NONE)
-        : leave(null, MANAGED, manager + " is running on the standbys and manages failover");
+        ? resume(FailoverProgress.NONE)
+        : abandonWithoutRollback(null, MANAGED, manager + " is running on the standbys and manages failover");
   }
 
   /** Loads the progress of a previous attempt. */
-  void takeOver(Progress progress) {
+  void loadProgress(FailoverProgress progress) {
     standbys.resumeFrom(progress);
     if (progress.fencing()) {
-      oldPrimary.perhapsFenced();
+      formerPrimaryFencer.markPossiblyFenced();
     }
   }
 
   /** Resumes from the recorded progress. */
-  public FailoverEnd carryOn(Progress progress) throws InterruptedException {
-    return carryOn(progress, true);
+  public FailoverResult resume(FailoverProgress progress) throws InterruptedException {
+    return resume(progress, true);
   }
 
   /**
@@ -128,31 +128,31 @@ public final class Failover {
    * witnesses. Promotes only if the detach itself stops the primary's commits, and rolls back
    * otherwise.
    */
-  public FailoverEnd carryOnUnproved(Progress progress) throws InterruptedException {
-    return carryOn(progress, false);
+  public FailoverResult resumeWithoutProof(FailoverProgress progress) throws InterruptedException {
+    return resume(progress, false);
   }
 
-  private FailoverEnd carryOn(Progress progress, boolean proved) throws InterruptedException {
-    takeOver(progress);
+  private FailoverResult resume(FailoverProgress progress, boolean proved) throws InterruptedException {
+    loadProgress(progress);
     try {
       Optional<Node> promoting =
-          progress.promotingNode().flatMap(id -> electorate().cluster().node(id));
+          progress.promotingNode().flatMap(id -> topology().cluster().node(id));
       return promoting.isPresent() ? finishPromotionOf(promoting.get()) : promoteBest(proved);
-    } catch (LedgerException lost) {
-      return new FailoverEnd.Suspended(lost.reason());
+    } catch (FailoverLogException lost) {
+      return new FailoverResult.Suspended(lost.reason());
     } finally {
-      oldPrimary.leave();
+      formerPrimaryFencer.cancel();
     }
   }
 
   /** Rolls back a previous attempt that promoted no node. */
-  public FailoverEnd giveUp(Progress progress, String rule, String reason)
+  public FailoverResult abort(FailoverProgress progress, String rule, String reason)
       throws InterruptedException {
-    takeOver(progress);
+    loadProgress(progress);
     try {
       return abandon(rule, reason);
-    } catch (LedgerException lost) {
-      return new FailoverEnd.Suspended(lost.reason());
+    } catch (FailoverLogException lost) {
+      return new FailoverResult.Suspended(lost.reason());
     }
   }
 
@@ -160,14 +160,14 @@ public final class Failover {
    * Abandons a previous attempt because a node was promoted externally. The former primary stays
    * fenced. Unavailable standbys are repointed later.
    */
-  public FailoverEnd giveWay(Progress progress, String rule, String reason)
+  public FailoverResult yieldToExternalPromotion(FailoverProgress progress, String rule, String reason)
       throws InterruptedException {
-    takeOver(progress);
+    loadProgress(progress);
     try {
       reattachStandbys();
       return recordAbandoned(rule, reason);
-    } catch (LedgerException lost) {
-      return new FailoverEnd.Suspended(lost.reason());
+    } catch (FailoverLogException lost) {
+      return new FailoverResult.Suspended(lost.reason());
     }
   }
 
@@ -176,31 +176,31 @@ public final class Failover {
    * again. A standby with a pending promotion does not stream (PostgreSQL's xlogrecovery.c, {@code
    * WaitForWALToBecomeAvailable}), so it stays fenced until it streams.
    */
-  public FailoverEnd holdBack(Progress progress, Node chosen) throws InterruptedException {
-    takeOver(progress);
+  public FailoverResult cancelPromotion(FailoverProgress progress, Node chosen) throws InterruptedException {
+    loadProgress(progress);
     try {
-      if (isFenced(chosen)) {
+      if (fenceCandidate(chosen)) {
         reattachStandbys();
       }
-      return new FailoverEnd.Suspended(
+      return new FailoverResult.Suspended(
           chosen.name()
               + " may still have a pending promotion until it streams again. If it does"
               + " not stream soon, check its log, and rebuild it if the required WAL is"
               + " gone");
-    } catch (LedgerException lost) {
-      return new FailoverEnd.Suspended(lost.reason());
+    } catch (FailoverLogException lost) {
+      return new FailoverResult.Suspended(lost.reason());
     }
   }
 
   /** Unfences a former candidate that streams again, then rolls back. */
-  public FailoverEnd giveUp(Progress progress, Node heldBack, String rule, String reason)
+  public FailoverResult abort(FailoverProgress progress, Node heldBack, String rule, String reason)
       throws InterruptedException {
     try {
-      mandate.take(Step.LIFT, heldBack, () -> lift(heldBack));
-    } catch (ServerException failed) {
-      return new FailoverEnd.Suspended(failed.reason());
+      stepAuthorizer.runStep(FailoverStep.LIFT, heldBack, () -> unfence(heldBack));
+    } catch (NodeOperationException failed) {
+      return new FailoverResult.Suspended(failed.reason());
     }
-    return giveUp(progress, rule, reason);
+    return abort(progress, rule, reason);
   }
 
   /**
@@ -209,76 +209,76 @@ public final class Failover {
    * @param cut a candidate with a possibly pending promotion, which is fenced first; null if there
    *     is none
    */
-  public FailoverEnd leave(@Nullable Node cut, String rule, String reason)
+  public FailoverResult abandonWithoutRollback(@Nullable Node cut, String rule, String reason)
       throws InterruptedException {
     try {
-      if (cut != null && !isFenced(cut)) {
-        return new FailoverEnd.Suspended(
+      if (cut != null && !fenceCandidate(cut)) {
+        return new FailoverResult.Suspended(
             cut.name() + " was selected for promotion and may have been promoted");
       }
       return recordAbandoned(rule, reason);
-    } catch (LedgerException lost) {
-      return new FailoverEnd.Suspended(lost.reason());
+    } catch (FailoverLogException lost) {
+      return new FailoverResult.Suspended(lost.reason());
     }
   }
 
-  private FailoverEnd promoteBest(boolean proved) throws LedgerException, InterruptedException {
-    oldPrimary.tryToFence();
+  private FailoverResult promoteBest(boolean proved) throws FailoverLogException, InterruptedException {
+    formerPrimaryFencer.tryToFence();
     detachAll();
-    return switch (standbys.selectCandidate(proved && !electorate().mayLive())) {
-      case Candidates.Choice.Refuse refuse when standbys.noneExcluded() ->
+    return switch (standbys.selectCandidate(proved && !topology().mayLive())) {
+      case CandidateSelector.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
-      case Candidates.Choice.Refuse refuse ->
-          new FailoverEnd.Suspended(
+      case CandidateSelector.Choice.Refuse refuse ->
+          new FailoverResult.Suspended(
               refuse.reason()
                   + "; the promoted node is unavailable: restart it, or adopt another"
                   + " node as the primary");
-      case Candidates.Choice.Promote promote
-          when !proved && promote.loss().whyUnstopped().isPresent() ->
+      case CandidateSelector.Choice.Promote promote
+          when !proved && promote.loss().splitBrainRisk().isPresent() ->
           abandon(
               "proof-lost",
               "there is no longer proof that the primary is dead; its standbys are"
                   + " reattached so that they can check it");
-      case Candidates.Choice.Promote promote -> promote(promote.node(), promote.loss());
+      case CandidateSelector.Choice.Promote promote -> promote(promote.node(), promote.loss());
     };
   }
 
-  private void detachAll() throws LedgerException, InterruptedException {
+  private void detachAll() throws FailoverLogException, InterruptedException {
     standbys.detachAll(prepareDetach());
   }
 
   /** Records the intent to detach the reachable standbys, and returns them. */
-  Collection<Node> prepareDetach() throws LedgerException, InterruptedException {
+  Collection<Node> prepareDetach() throws FailoverLogException, InterruptedException {
     state = state.after(Trigger.DETACH);
-    return standbys.intendCut();
+    return standbys.recordDetachIntent();
   }
 
-  FailoverEnd promote(Node chosen, Loss loss) throws LedgerException, InterruptedException {
-    Veto objection = counsel.objection(electorate()).orElse(null);
+  FailoverResult promote(Node chosen, DataLoss loss) throws FailoverLogException, InterruptedException {
+    GuardVeto objection = advisor.currentVeto(topology()).orElse(null);
     if (objection != null && standbys.noneExcluded()) {
       return abandon("vetoed", objection.reason());
     }
-    tellFenced(loss);
+    reportFencing(loss);
     return finish(chosen, loss);
   }
 
-  private void tellFenced(Loss loss) {
-    List<String> exempt = electorate().waited().waitingForNobody();
+  private void reportFencing(DataLoss loss) {
+    List<String> exempt = topology().waited().asynchronousExemptions();
     if (!loss.isAtRisk() && exempt.isEmpty()) {
       report.fenced(
           "its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
       return;
     }
     String unheld =
-        loss instanceof Loss.AtRisk risk && !oldPrimary.isFenced()
+        loss instanceof DataLoss.AtRisk risk && !formerPrimaryFencer.isFenced()
             ? risk.why()
             : "these do not wait for a standby: " + String.join(", ", exempt);
-    oldPrimary.proof().ifPresentOrElse(report::fenced, () -> report.notFenced(unheld));
+    formerPrimaryFencer.proof().ifPresentOrElse(report::fenced, () -> report.notFenced(unheld));
   }
 
   /** Completes a recorded promotion. No other node may be promoted unless this one fails. */
-  private FailoverEnd finishPromotionOf(Node chosen) throws LedgerException, InterruptedException {
-    oldPrimary.tryToFence();
+  private FailoverResult finishPromotionOf(Node chosen) throws FailoverLogException, InterruptedException {
+    formerPrimaryFencer.tryToFence();
     return finish(chosen, null);
   }
 
@@ -288,81 +288,81 @@ public final class Failover {
    *
    * @param loss null if a previous attempt assessed it
    */
-  FailoverEnd finish(Node chosen, @Nullable Loss loss)
-      throws LedgerException, InterruptedException {
+  FailoverResult finish(Node chosen, @Nullable DataLoss loss)
+      throws FailoverLogException, InterruptedException {
     List<Node> others = standbys.followersOf(chosen);
-    Duration limit = others.isEmpty() ? patience.promote() : SOON;
+    Duration limit = others.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
     state = state.after(Trigger.RECORD_PROMOTION);
-    mandate.intend(
-        Map.of(Step.PROMOTE, List.of(chosen), Step.REPOINT, others, Step.PROVE, List.of(chosen)));
+    stepAuthorizer.recordIntent(
+        Map.of(FailoverStep.PROMOTE, List.of(chosen), FailoverStep.REPOINT, others, FailoverStep.PROVE, List.of(chosen)));
     state = state.after(Trigger.PROMOTE);
-    if (oldPrimary.isTried()) {
+    if (formerPrimaryFencer.wasAttempted()) {
       // The former primary may restart before a promotion with a long replay ends.
-      oldPrimary.watchFor(limit.plus(patience.prove()));
+      formerPrimaryFencer.retryFor(limit.plus(timeouts.prove()));
     }
-    Together.Pending<Node> following = together.begin(others, node -> follow(node, chosen));
+    ParallelExecutor.Pending<Node> following = executor.begin(others, node -> follow(node, chosen));
     try {
-      Servers.Promoted promoted = standbys.promote(chosen, limit);
+      NodeOperations.Promoted promoted = standbys.promote(chosen, limit);
       report.promoted(chosen, promoted, loss);
-      firstWrite.prove(chosen, others.stream().filter(standbys::canFollowSoon).toList());
-      counsel.leads(chosen);
+      firstWriteCheck.verify(chosen, others.stream().filter(standbys::canFollowSoon).toList());
+      advisor.onWritable(chosen);
       publish(chosen, loss != null && loss.isExcluded());
       awaitFollowers(chosen, following, others);
-    } catch (RecoveryException late) {
+    } catch (PromotionTimeoutException late) {
       following.cancel();
       waitedForRecovery = waitedForRecovery.plus(limit);
-      if (waitedForRecovery.compareTo(patience.promote()) < 0) {
-        return passOver(chosen, loss);
+      if (waitedForRecovery.compareTo(timeouts.promote()) < 0) {
+        return replaceStuckCandidate(chosen, loss);
       }
-      return isOldPrimaryBack() && standbys.noneExcluded() && isFenced(chosen)
-          ? openOldPrimary(late.reason())
-          : new FailoverEnd.Suspended(late.reason());
-    } catch (ServerException failed) {
+      return isOldPrimaryBack() && standbys.noneExcluded() && fenceCandidate(chosen)
+          ? unfenceFormerPrimary(late.reason())
+          : new FailoverResult.Suspended(late.reason());
+    } catch (NodeOperationException failed) {
       following.cancel();
-      return counsel.dead(chosen)
+      return advisor.isProvenDead(chosen)
           ? next(chosen)
-          : new FailoverEnd.Suspended(
+          : new FailoverResult.Suspended(
               "%s; %s may have been promoted. If it is down, restart it, or keep it stopped, promote another node manually and adopt that node"
                   .formatted(failed.reason(), chosen.name()));
     } finally {
       // No repoint task may outlive this attempt: the supervisor may resume the failover at once.
       following.cancel();
     }
-    ledger.completed(claim);
+    failoverLog.completed(claim);
     state = state.after(Trigger.COMPLETE);
-    return new FailoverEnd.Completed(chosen);
+    return new FailoverResult.Completed(chosen);
   }
 
   /** Whether the former primary returned during or before this attempt. */
   private boolean isOldPrimaryBack() {
-    boolean wasDead = electorate().order() == null && !electorate().mayLive();
-    return oldPrimary.cameBack() || (wasDead && oldPrimary.isFenced());
+    boolean wasDead = topology().order() == null && !topology().mayLive();
+    return formerPrimaryFencer.cameBack() || (wasDead && formerPrimaryFencer.isFenced());
   }
 
   /**
    * Unfences the returned primary, because the candidate may be stuck indefinitely. The next
-   * attempt calls {@link #holdBack}.
+   * attempt calls {@link #cancelPromotion}.
    */
-  private FailoverEnd openOldPrimary(String late) throws LedgerException, InterruptedException {
-    oldPrimary.leave();
-    List<Node> fenced = oldPrimary.toLift();
-    mandate.intend(Map.of(Step.LIFT, fenced));
-    together.begin(fenced, node -> mandate.take(Step.LIFT, node, () -> lift(node))).await();
-    return new FailoverEnd.Suspended(
-        late + "; " + electorate().oldPrimaryName() + " has returned and remains the primary");
+  private FailoverResult unfenceFormerPrimary(String late) throws FailoverLogException, InterruptedException {
+    formerPrimaryFencer.cancel();
+    List<Node> fenced = formerPrimaryFencer.toUnfence();
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.LIFT, fenced));
+    executor.begin(fenced, node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node))).await();
+    return new FailoverResult.Suspended(
+        late + "; " + topology().oldPrimaryName() + " has returned and remains the primary");
   }
 
   /**
    * Replaces a candidate that is stuck in recovery if another standby qualifies, and otherwise
    * waits again. The others may have streamed missing WAL from it in the meantime.
    */
-  private FailoverEnd passOver(Node late, @Nullable Loss loss)
-      throws LedgerException, InterruptedException {
+  private FailoverResult replaceStuckCandidate(Node late, @Nullable DataLoss loss)
+      throws FailoverLogException, InterruptedException {
     detachAll();
-    Candidates.Choice choice = standbys.selectReplacementFor(late);
-    if (choice instanceof Candidates.Choice.Promote next
+    CandidateSelector.Choice choice = standbys.selectReplacementFor(late);
+    if (choice instanceof CandidateSelector.Choice.Promote next
         && mayReplace(next, standbys.position(late))
-        && isFenced(late)) {
+        && fenceCandidate(late)) {
       standbys.exclude(late);
       return finish(next.node(), next.loss());
     }
@@ -371,91 +371,91 @@ public final class Failover {
 
   /**
    * A replacement must hold as much WAL, or all acknowledged commits. One that is delayed itself
-   * qualifies only after {@link #ALL_FILES}.
+   * qualifies only after {@link #ARCHIVE_FETCH_TIMEOUT}.
    *
    * @param late the stuck candidate's position; null if unknown, in which case it may have left
    *     recovery
    */
-  private boolean mayReplace(Candidates.Choice.Promote next, @Nullable Reading late) {
-    Reading reading = standbys.position(next.node());
-    if (late == null || reading == null) {
+  private boolean mayReplace(CandidateSelector.Choice.Promote next, @Nullable StandbyPosition late) {
+    StandbyPosition standbyPosition = standbys.position(next.node());
+    if (late == null || standbyPosition == null) {
       return false;
     }
     boolean holdsAsMuch =
-        reading.timeline() == late.timeline() && reading.position().compareTo(late.position()) >= 0;
-    boolean free = reading.heldUpBy() == null || waitedForRecovery.compareTo(ALL_FILES) >= 0;
+        standbyPosition.timeline() == late.timeline() && standbyPosition.position().compareTo(late.position()) >= 0;
+    boolean free = standbyPosition.heldUpBy() == null || waitedForRecovery.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
     return free && (!next.loss().isAtRisk() || holdsAsMuch);
   }
 
   /** Fences the node, and returns whether the fence took effect before it left recovery. */
-  private boolean isFenced(Node late) throws LedgerException, InterruptedException {
-    mandate.intend(Map.of(Step.FENCE, List.of(late)));
+  private boolean fenceCandidate(Node late) throws FailoverLogException, InterruptedException {
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.FENCE, List.of(late)));
     try {
-      return mandate.take(Step.FENCE, late, () -> servers.fenceInRecovery(late));
-    } catch (ServerException unknown) {
+      return stepAuthorizer.runStep(FailoverStep.FENCE, late, () -> nodeOperations.fenceInRecovery(late));
+    } catch (NodeOperationException unknown) {
       return false;
     }
   }
 
-  private FailoverEnd next(Node dead) throws LedgerException, InterruptedException {
+  private FailoverResult next(Node dead) throws FailoverLogException, InterruptedException {
     standbys.exclude(dead);
     return promoteBest(true);
   }
 
-  private void publish(Node chosen, boolean nothingLost) throws LedgerException {
-    report.intended(Step.PUBLISH, List.of(chosen));
-    ledger.publish(claim, chosen, nothingLost);
+  private void publish(Node chosen, boolean nothingLost) throws FailoverLogException {
+    report.intended(FailoverStep.PUBLISH, List.of(chosen));
+    failoverLog.publish(claim, chosen, nothingLost);
     state = state.after(Trigger.PUBLISH);
     report.published(chosen);
   }
 
-  private void awaitFollowers(Node chosen, Together.Pending<Node> following, List<Node> others)
-      throws LedgerException, InterruptedException {
-    oldPrimary.watchFor(patience.follow());
+  private void awaitFollowers(Node chosen, ParallelExecutor.Pending<Node> following, List<Node> others)
+      throws FailoverLogException, InterruptedException {
+    formerPrimaryFencer.retryFor(timeouts.follow());
     Collection<Node> streaming = following.await().keySet();
-    oldPrimary.leave();
-    oldPrimary.proof().ifPresent(report::fenced);
+    formerPrimaryFencer.cancel();
+    formerPrimaryFencer.proof().ifPresent(report::fenced);
     List<Node> missing = new ArrayList<>(others);
     missing.removeAll(streaming);
-    if (firstWrite.proveAgain(chosen, streaming)) {
+    if (firstWriteCheck.verifyAgain(chosen, streaming)) {
       report.streamingAgain(streaming, missing);
     }
   }
 
-  private Node follow(Node node, Node primary) throws ServerException, InterruptedException {
+  private Node follow(Node node, Node primary) throws NodeOperationException, InterruptedException {
     standbys.repoint(node, primary);
-    counsel.streams(node, primary);
+    advisor.onStreaming(node, primary);
     return node;
   }
 
   /** A switchover stays open, so that its quiesced primary is released when it returns. */
-  private FailoverEnd abandon(String rule, String reason)
-      throws LedgerException, InterruptedException {
-    return claim.target() == null ? giveBack(rule, reason) : new FailoverEnd.Suspended(reason);
+  private FailoverResult abandon(String rule, String reason)
+      throws FailoverLogException, InterruptedException {
+    return claim.target() == null ? rollBack(rule, reason) : new FailoverResult.Suspended(reason);
   }
 
   /**
    * Reattaches the standbys, unfences the former primary and ends the failover. If the primary is
    * back, unavailable standbys are left to be repointed later.
    */
-  FailoverEnd giveBack(String rule, String reason) throws LedgerException, InterruptedException {
+  FailoverResult rollBack(String rule, String reason) throws FailoverLogException, InterruptedException {
     state = state.after(Trigger.ROLL_BACK);
-    oldPrimary.leave();
-    List<Node> cut = standbys.perhapsCut();
-    List<Node> fenced = oldPrimary.toLift();
-    mandate.intend(Map.of(Step.RESTORE, cut, Step.LIFT, fenced));
+    formerPrimaryFencer.cancel();
+    List<Node> cut = standbys.possiblyDetached();
+    List<Node> fenced = formerPrimaryFencer.toUnfence();
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.RESTORE, cut, FailoverStep.LIFT, fenced));
     int restored = standbys.restore(cut);
     int lifted =
-        together
-            .begin(fenced, node -> mandate.take(Step.LIFT, node, () -> lift(node)))
+        executor
+            .begin(fenced, node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
             .await()
             .size();
-    if (restored < standbys.perhapsCut().size() && !rule.equals(PRIMARY_BACK)) {
-      return new FailoverEnd.Suspended(
-          reason + "; not every standby could be reattached" + standbys.errors(Step.RESTORE));
+    if (restored < standbys.possiblyDetached().size() && !rule.equals(PRIMARY_BACK)) {
+      return new FailoverResult.Suspended(
+          reason + "; not every standby could be reattached" + standbys.errors(FailoverStep.RESTORE));
     }
     if (lifted < fenced.size()) {
-      return new FailoverEnd.Suspended(
+      return new FailoverResult.Suspended(
           "the former primary may be fenced and could not be unfenced");
     }
     return recordAbandoned(rule, reason);
@@ -463,24 +463,24 @@ public final class Failover {
 
   /** Reattaches standbys without recording a new intent, while this instance is the leader. */
   void restoreUnrecorded(Collection<Node> cut) throws InterruptedException {
-    together.begin(cut, node -> leads() ? standbys.restore(node) : node).await();
+    executor.begin(cut, node -> isLeader() ? standbys.restore(node) : node).await();
   }
 
-  private void reattachStandbys() throws LedgerException, InterruptedException {
+  private void reattachStandbys() throws FailoverLogException, InterruptedException {
     state = state.after(Trigger.ROLL_BACK);
-    List<Node> detached = standbys.perhapsCut();
-    mandate.intend(Map.of(Step.RESTORE, detached));
+    List<Node> detached = standbys.possiblyDetached();
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.RESTORE, detached));
     standbys.restore(detached);
   }
 
-  private FailoverEnd recordAbandoned(String rule, String reason) throws LedgerException {
+  private FailoverResult recordAbandoned(String rule, String reason) throws FailoverLogException {
     state = state.after(Trigger.ABANDON);
-    ledger.abandoned(claim, reason);
-    return new FailoverEnd.Abandoned(rule, reason);
+    failoverLog.abandoned(claim, reason);
+    return new FailoverResult.Abandoned(rule, reason);
   }
 
-  private Node lift(Node node) throws ServerException {
-    servers.unfence(node);
+  private Node unfence(Node node) throws NodeOperationException {
+    nodeOperations.unfence(node);
     return node;
   }
 
@@ -493,15 +493,15 @@ public final class Failover {
   }
 
   /** Whether this instance is the leader. */
-  boolean leads() {
-    return counsel.leading();
+  boolean isLeader() {
+    return advisor.isLeader();
   }
 
-  Mandate mandate() {
-    return mandate;
+  StepAuthorizer authorizer() {
+    return stepAuthorizer;
   }
 
-  private Electorate electorate() {
+  private PreFailoverTopology topology() {
     return claim.electorate();
   }
 }

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Candidate;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.domain.Candidates;
-import org.failoverdashboard.core.domain.Losses;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.domain.CandidateSelector;
+import org.failoverdashboard.core.domain.DataLossEstimator;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
@@ -29,73 +29,73 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a server with another system identifier is never changed.
  */
 final class FailoverStandbys {
-  private record NodeStep(Step step, NodeId node) {}
+  private record NodeStep(FailoverStep step, NodeId node) {}
 
-  private final Claim claim;
-  private final Servers servers;
-  private final Ledger ledger;
-  private final Together together;
-  private final Mandate mandate;
-  private final FailoverReport report;
-  private final Patience patience;
+  private final FailoverClaim claim;
+  private final NodeOperations nodeOperations;
+  private final FailoverLog failoverLog;
+  private final ParallelExecutor executor;
+  private final StepAuthorizer authorizer;
+  private final FailoverListener report;
+  private final StepTimeouts timeouts;
   private final Map<NodeId, String> upstreams = new HashMap<>();
-  private final Set<NodeId> mayBeCut = new HashSet<>();
+  private final Set<NodeId> mayBeDetached = new HashSet<>();
   private final Map<NodeStep, String> errors = new ConcurrentHashMap<>();
 
   /** The system identifiers read during this attempt. */
   private final Map<NodeId, String> databases = new ConcurrentHashMap<>();
 
-  private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
-  private final Set<NodeId> gone = new HashSet<>();
-  private final Set<NodeId> followersOfTheGone = ConcurrentHashMap.newKeySet();
-  private Together.@Nullable Pending<Servers.Upstream> asked;
+  private final Map<NodeId, StandbyPosition> readings = new ConcurrentHashMap<>();
+  private final Set<NodeId> excluded = new HashSet<>();
+  private final Set<NodeId> followersOfExcluded = ConcurrentHashMap.newKeySet();
+  private ParallelExecutor.@Nullable Pending<NodeOperations.Upstream> asked;
   private int promotedTimeline;
 
   FailoverStandbys(
-      Claim claim,
-      Servers servers,
-      Ledger ledger,
-      Together together,
-      Mandate mandate,
-      FailoverReport report,
-      Patience patience) {
+      FailoverClaim claim,
+      NodeOperations nodeOperations,
+      FailoverLog failoverLog,
+      ParallelExecutor parallelExecutor,
+      StepAuthorizer stepAuthorizer,
+      FailoverListener report,
+      StepTimeouts stepTimeouts) {
     this.claim = claim;
-    this.servers = servers;
-    this.ledger = ledger;
-    this.together = together;
-    this.mandate = mandate;
+    this.nodeOperations = nodeOperations;
+    this.failoverLog = failoverLog;
+    this.executor = parallelExecutor;
+    this.authorizer = stepAuthorizer;
     this.report = report;
-    this.patience = patience;
+    this.timeouts = stepTimeouts;
     this.promotedTimeline = claim.electorate().timeline() + 1;
   }
 
   /** Uses upstreams that were queried while the claim was recorded, which saves a round trip. */
-  void usePrefetched(Together.Pending<Servers.Upstream> prefetched) {
+  void usePrefetched(ParallelExecutor.Pending<NodeOperations.Upstream> prefetched) {
     asked = prefetched;
   }
 
-  void resumeFrom(Progress progress) {
+  void resumeFrom(FailoverProgress progress) {
     upstreams.putAll(progress.upstreams());
-    mayBeCut.addAll(progress.upstreams().keySet());
+    mayBeDetached.addAll(progress.upstreams().keySet());
   }
 
   /** Excludes a node whose promotion failed. Its position still counts for the loss estimate. */
   void exclude(Node failed) {
-    gone.add(failed.id());
+    excluded.add(failed.id());
   }
 
   boolean noneExcluded() {
-    return gone.isEmpty();
+    return excluded.isEmpty();
   }
 
-  @Nullable Reading position(Node standby) {
+  @Nullable StandbyPosition position(Node standby) {
     return readings.get(standby.id());
   }
 
   void detachAll(Collection<Node> standbys) throws InterruptedException {
-    readings.keySet().retainAll(gone);
+    readings.keySet().retainAll(excluded);
     errors.clear();
-    beginCut(standbys).await();
+    startDetach(standbys).await();
   }
 
   /**
@@ -104,33 +104,33 @@ final class FailoverStandbys {
    *
    * @param primaryEnded whether the former primary's processes are known to have ended
    */
-  Candidates.Choice selectCandidate(boolean primaryEnded) throws InterruptedException {
-    Candidates.Choice choice = Candidates.choose(electorate(), readings.values(), gone);
-    if (choice instanceof Candidates.Choice.Refuse refuse
+  CandidateSelector.Choice selectCandidate(boolean primaryEnded) throws InterruptedException {
+    CandidateSelector.Choice choice = CandidateSelector.choose(topology(), readings.values(), excluded);
+    if (choice instanceof CandidateSelector.Choice.Refuse refuse
         && primaryEnded
-        && gone.isEmpty()
+        && excluded.isEmpty()
         && wouldHaveQuorum(refuse.candidates())) {
       pauseUndetached();
-      choice = Candidates.choose(electorate(), readings.values(), gone);
+      choice = CandidateSelector.choose(topology(), readings.values(), excluded);
     }
-    if (choice instanceof Candidates.Choice.Refuse refuse) {
-      return new Candidates.Choice.Refuse(
+    if (choice instanceof CandidateSelector.Choice.Refuse refuse) {
+      return new CandidateSelector.Choice.Refuse(
           refuse.rule(),
-          refuse.reason() + errors(Step.CUT) + errorsOfSkippedStandbys(),
+          refuse.reason() + errors(FailoverStep.CUT) + errorsOfSkippedStandbys(),
           refuse.candidates());
     }
     return choice;
   }
 
   /** Whether the best candidate could acknowledge commits with the working standbys alone. */
-  private boolean wouldHaveQuorum(List<Candidate> candidates) {
+  private boolean wouldHaveQuorum(List<PromotionCandidate> candidates) {
     return candidates.stream()
-        .filter(Candidate::eligible)
+        .filter(PromotionCandidate::eligible)
         .limit(1)
-        .map(Candidate::node)
+        .map(PromotionCandidate::node)
         .anyMatch(best ->
-            Losses.acknowledgeable(
-                electorate(),
+            DataLossEstimator.hasCommitQuorum(
+                topology(),
                 best,
                 followersOf(best).stream().filter(this::canFollowSoon).toList()));
   }
@@ -141,58 +141,58 @@ final class FailoverStandbys {
    * resort, and never used against a primary that may still be running.
    */
   private void pauseUndetached() throws InterruptedException {
-    List<Node> undetached = electorate().standbys().stream().filter(this::detachFailed).toList();
-    together
+    List<Node> undetached = topology().standbys().stream().filter(this::detachFailed).toList();
+    executor
         .begin(
             undetached,
             node ->
-                mandate.take(Step.CUT, node, () -> servers.pauseReplication(node, patience.cut())))
+                authorizer.runStep(FailoverStep.CUT, node, () -> nodeOperations.pauseReplication(node, timeouts.cut())))
         .await()
-        .forEach((node, reading) -> readings.put(node.id(), reading));
+        .forEach((node, standbyPosition) -> readings.put(node.id(), standbyPosition));
   }
 
   /** Selects a candidate other than the one that is stuck in recovery. */
-  Candidates.Choice selectReplacementFor(Node stuck) {
+  CandidateSelector.Choice selectReplacementFor(Node stuck) {
     // A server starts its next timeline before recovery_end_command runs, but accepts no writes
     // until that command has ended (PostgreSQL's xlog.c, StartupXLOG).
     readings.computeIfPresent(
-        stuck.id(), (_, reading) -> reading.onTimeline(electorate().timeline()));
-    Set<NodeId> skipped = new HashSet<>(gone);
+        stuck.id(), (_, standbyPosition) -> standbyPosition.onTimeline(topology().timeline()));
+    Set<NodeId> skipped = new HashSet<>(excluded);
     skipped.add(stuck.id());
-    return Candidates.choose(electorate(), readings.values(), skipped);
+    return CandidateSelector.choose(topology(), readings.values(), skipped);
   }
 
-  Servers.Promoted promote(Node chosen, Duration timeout)
-      throws ServerException, InterruptedException {
-    Servers.Promoted promoted = take(Step.PROMOTE, chosen, () -> servers.promote(chosen, timeout));
+  NodeOperations.Promoted promote(Node chosen, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    NodeOperations.Promoted promoted = runStep(FailoverStep.PROMOTE, chosen, () -> nodeOperations.promote(chosen, timeout));
     promotedTimeline = promoted.timeline();
     return promoted;
   }
 
-  void repoint(Node node, Node primary) throws ServerException, InterruptedException {
+  void repoint(Node node, Node primary) throws NodeOperationException, InterruptedException {
     String upstream = upstreams.getOrDefault(node.id(), "");
-    take(
-        Step.REPOINT,
+    runStep(
+        FailoverStep.REPOINT,
         node,
         () -> {
-          servers.follow(node, upstream, primary, electorate().timeline(), patience.follow());
+          nodeOperations.repoint(node, upstream, primary, topology().timeline(), timeouts.follow());
           return node;
         });
   }
 
   /** A standby that only a previous leader instance has read is assumed to work. */
   boolean canFollowSoon(Node standby) {
-    Reading reading = position(standby);
-    return reading == null ? !detachFailed(standby) : reading.turnsSoon();
+    StandbyPosition standbyPosition = position(standby);
+    return standbyPosition == null ? !detachFailed(standby) : standbyPosition.canRepointPromptly();
   }
 
   private boolean detachFailed(Node standby) {
-    return errors.containsKey(new NodeStep(Step.CUT, standby.id()));
+    return errors.containsKey(new NodeStep(FailoverStep.CUT, standby.id()));
   }
 
   /** Returns the errors of a step as clauses to append to a message. */
-  String errors(Step step) {
-    return electorate().standbys().stream()
+  String errors(FailoverStep step) {
+    return topology().standbys().stream()
         .flatMap(node -> Stream.ofNullable(errors.get(new NodeStep(step, node.id()))))
         .map(error -> "; failed on standby " + error)
         .collect(Collectors.joining());
@@ -201,34 +201,34 @@ final class FailoverStandbys {
   /** Queries the standbys that were left out again, to report why. */
   private String errorsOfSkippedStandbys() throws InterruptedException {
     List<Node> skipped =
-        cuttable(electorate()).filter(node -> !mayBeCut.contains(node.id())).toList();
-    return together.begin(skipped, this::whyNotCut).await().values().stream()
+        detachable(topology()).filter(node -> !mayBeDetached.contains(node.id())).toList();
+    return executor.begin(skipped, this::whyNotDetached).await().values().stream()
         .sorted()
         .map(error -> "; " + error)
         .collect(Collectors.joining());
   }
 
   /** Returns the standbys that are not in maintenance. */
-  static Stream<Node> cuttable(Electorate electorate) {
-    return electorate.standbys().stream().filter(node -> !node.maintenance());
+  static Stream<Node> detachable(PreFailoverTopology preFailoverTopology) {
+    return preFailoverTopology.standbys().stream().filter(node -> !node.maintenance());
   }
 
   /**
    * Records the upstream of each reachable standby with the intent to detach it, and returns those
    * standbys.
    */
-  Collection<Node> intendCut() throws LedgerException, InterruptedException {
-    List<Node> standbys = cuttable(electorate()).filter(node -> !gone.contains(node.id())).toList();
-    Together.Pending<Servers.Upstream> answers =
-        asked == null ? together.begin(standbys, servers::upstream) : asked;
+  Collection<Node> recordDetachIntent() throws FailoverLogException, InterruptedException {
+    List<Node> standbys = detachable(topology()).filter(node -> !excluded.contains(node.id())).toList();
+    ParallelExecutor.Pending<NodeOperations.Upstream> answers =
+        asked == null ? executor.begin(standbys, nodeOperations::upstream) : asked;
     asked = null;
-    Map<Node, Servers.Upstream> found = new LinkedHashMap<>(answers.await());
+    Map<Node, NodeOperations.Upstream> found = new LinkedHashMap<>(answers.await());
     found.keySet().retainAll(standbys);
     Map<Node, String> now = new LinkedHashMap<>();
     found.forEach((node, upstream) -> {
       databases.put(node.id(), upstream.database());
-      if (isStranger(node)) {
-        report.failed(Step.CUT, node, whyLeftAlone(node));
+      if (isForeign(node)) {
+        report.failed(FailoverStep.CUT, node, whyLeftAlone(node));
       } else {
         now.put(node, upstream.connection());
       }
@@ -238,7 +238,7 @@ final class FailoverStandbys {
         each.setValue(upstreamBefore(each.getKey()));
       }
     }
-    mandate.intend(Map.of(Step.CUT, List.copyOf(now.keySet())), () -> ledger.intendCut(claim, now));
+    authorizer.recordIntent(Map.of(FailoverStep.CUT, List.copyOf(now.keySet())), () -> failoverLog.recordDetachIntent(claim, now));
     now.forEach((node, upstream) -> upstreams.putIfAbsent(node.id(), upstream));
     return now.keySet();
   }
@@ -247,111 +247,111 @@ final class FailoverStandbys {
    * Recovers the upstream of a standby that is already detached, for example by a failover whose
    * record was lost.
    */
-  private String upstreamBefore(Node standby) throws LedgerException {
-    String before = ledger.lastUpstream(standby);
-    return electorate()
+  private String upstreamBefore(Node standby) throws FailoverLogException {
+    String before = failoverLog.lastUpstream(standby);
+    return topology()
         .cluster()
-        .node(electorate().oldPrimary())
+        .node(topology().oldPrimary())
         .filter(_ -> !before.isEmpty())
-        .map(primary -> ConnectionString.leading(before, primary.replicationAddress()))
+        .map(primary -> ConnectionString.pointingTo(before, primary.replicationAddress()))
         .orElse(before);
   }
 
   /** Whether the node's address now serves a different cluster. */
-  private boolean isStranger(Node node) {
+  private boolean isForeign(Node node) {
     String database = databases.get(node.id());
-    return database != null && !electorate().mayBeCopied(database);
+    return database != null && !topology().matchesSystemIdentifier(database);
   }
 
   private String whyLeftAlone(Node stranger) {
     return "%s has a different system identifier than %s and was skipped: correct its address"
-        .formatted(stranger.name(), electorate().oldPrimaryName());
+        .formatted(stranger.name(), topology().oldPrimaryName());
   }
 
   /** Runs a step after verifying the system identifier, and remembers its error. */
-  private <T> T take(Step step, Node node, Mandate.Effect<T> effect)
-      throws ServerException, InterruptedException {
+  private <T> T runStep(FailoverStep step, Node node, StepAuthorizer.Effect<T> effect)
+      throws NodeOperationException, InterruptedException {
     try {
-      if (!databases.containsKey(node.id()) || isStranger(node)) {
-        mandate.take(step, node, () -> requireCopy(node));
+      if (!databases.containsKey(node.id()) || isForeign(node)) {
+        authorizer.runStep(step, node, () -> requireSameCluster(node));
       }
-      return mandate.take(step, node, effect);
-    } catch (ServerException failed) {
+      return authorizer.runStep(step, node, effect);
+    } catch (NodeOperationException failed) {
       errors.put(new NodeStep(step, node.id()), failed.reason());
       throw failed;
     }
   }
 
-  /** Queries a standby that {@link #intendCut} skipped, and returns the reason. */
-  String whyNotCut(Node standby) {
+  /** Queries a standby that {@link #recordDetachIntent} skipped, and returns the reason. */
+  String whyNotDetached(Node standby) {
     try {
-      requireCopy(standby);
+      requireSameCluster(standby);
       return standby.name() + " did not respond";
-    } catch (ServerException why) {
+    } catch (NodeOperationException why) {
       return why.reason();
     }
   }
 
-  private Node requireCopy(Node node) throws ServerException {
-    databases.put(node.id(), servers.upstream(node).database());
-    if (isStranger(node)) {
-      throw new ServerException(false, whyLeftAlone(node));
+  private Node requireSameCluster(Node node) throws NodeOperationException {
+    databases.put(node.id(), nodeOperations.upstream(node).database());
+    if (isForeign(node)) {
+      throw new NodeOperationException(false, whyLeftAlone(node));
     }
     return node;
   }
 
   /** Starts detaching the standbys, and stores their final positions. */
-  Together.Pending<Reading> beginCut(Collection<Node> standbys) {
-    standbys.forEach(node -> mayBeCut.add(node.id()));
-    return together.begin(standbys, node -> take(Step.CUT, node, () -> cut(node)));
+  ParallelExecutor.Pending<StandbyPosition> startDetach(Collection<Node> standbys) {
+    standbys.forEach(node -> mayBeDetached.add(node.id()));
+    return executor.begin(standbys, node -> runStep(FailoverStep.CUT, node, () -> detach(node)));
   }
 
   /** Detaches one standby and returns its final position. */
-  Reading cutNow(Node standby) throws ServerException, InterruptedException {
-    mayBeCut.add(standby.id());
-    return mandate.take(Step.CUT, standby, () -> cut(standby));
+  StandbyPosition detachNow(Node standby) throws NodeOperationException, InterruptedException {
+    mayBeDetached.add(standby.id());
+    return authorizer.runStep(FailoverStep.CUT, standby, () -> detach(standby));
   }
 
-  private Reading cut(Node node) throws ServerException, InterruptedException {
-    Reading cut = servers.cut(node, patience.cut());
-    if (gone.stream().anyMatch(dead -> streamsFrom(cut, dead))) {
-      throw new ServerException(
+  private StandbyPosition detach(Node node) throws NodeOperationException, InterruptedException {
+    StandbyPosition cut = nodeOperations.detach(node, timeouts.cut());
+    if (excluded.stream().anyMatch(dead -> streamsFrom(cut, dead))) {
+      throw new NodeOperationException(
           false, "%s still receives WAL from %s".formatted(node.name(), cut.receivesFrom()));
     }
-    boolean followedTheGone = !gone.isEmpty() && cut.timeline() == promotedTimeline;
+    boolean followedTheGone = !excluded.isEmpty() && cut.timeline() == promotedTimeline;
     if (followedTheGone) {
-      followersOfTheGone.add(node.id());
+      followersOfExcluded.add(node.id());
     }
-    Reading reading = followedTheGone ? cut.onTimeline(electorate().timeline()) : cut;
-    readings.put(node.id(), reading);
-    return reading;
+    StandbyPosition standbyPosition = followedTheGone ? cut.onTimeline(topology().timeline()) : cut;
+    readings.put(node.id(), standbyPosition);
+    return standbyPosition;
   }
 
   /** A standby that still streams from a failed candidate may confirm its commits. */
-  private boolean streamsFrom(Reading standby, NodeId sender) {
-    return electorate()
+  private boolean streamsFrom(StandbyPosition standby, NodeId sender) {
+    return topology()
         .cluster()
         .node(sender)
         .filter(node -> node.replicationAddress().equals(standby.receivesFrom()))
         .isPresent();
   }
 
-  List<Node> perhapsCut() {
-    return electorate().standbys().stream()
-        .filter(node -> mayBeCut.contains(node.id()) && !isStranger(node))
+  List<Node> possiblyDetached() {
+    return topology().standbys().stream()
+        .filter(node -> mayBeDetached.contains(node.id()) && !isForeign(node))
         .toList();
   }
 
   /** Returns the number of standbys that were reattached. */
   int restore(List<Node> cut) throws InterruptedException {
-    return together
-        .begin(cut, node -> take(Step.RESTORE, node, () -> restore(node)))
+    return executor
+        .begin(cut, node -> runStep(FailoverStep.RESTORE, node, () -> restore(node)))
         .await()
         .size();
   }
 
-  Node restore(Node node) throws ServerException {
-    servers.restore(node, upstreams.getOrDefault(node.id(), ""));
+  Node restore(Node node) throws NodeOperationException {
+    nodeOperations.reattach(node, upstreams.getOrDefault(node.id(), ""));
     return node;
   }
 
@@ -360,15 +360,15 @@ final class FailoverStandbys {
    * first would mix both histories, so it stays detached.
    */
   List<Node> followersOf(Node chosen) {
-    boolean knowsTheGone = followersOfTheGone.contains(chosen.id());
-    return electorate().standbys().stream()
-        .filter(node -> upstreams.containsKey(node.id()) && !isStranger(node))
-        .filter(node -> !node.equals(chosen) && !gone.contains(node.id()))
-        .filter(node -> knowsTheGone || !followersOfTheGone.contains(node.id()))
+    boolean knowsTheGone = followersOfExcluded.contains(chosen.id());
+    return topology().standbys().stream()
+        .filter(node -> upstreams.containsKey(node.id()) && !isForeign(node))
+        .filter(node -> !node.equals(chosen) && !excluded.contains(node.id()))
+        .filter(node -> knowsTheGone || !followersOfExcluded.contains(node.id()))
         .toList();
   }
 
-  private Electorate electorate() {
+  private PreFailoverTopology topology() {
     return claim.electorate();
   }
 }

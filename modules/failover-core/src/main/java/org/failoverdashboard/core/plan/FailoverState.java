@@ -6,7 +6,7 @@ import java.util.Map;
  * The state of one attempt to execute a failover or switchover.
  *
  * <p>The state is held in memory only. A suspended attempt stops in its current state. The next
- * attempt starts at {@link #CLAIMED} with the recorded {@link Progress}.
+ * attempt starts at {@link #CLAIMED} with the recorded {@link FailoverProgress}.
  *
  * <p>Invariant: no transition leads from a possibly recorded promotion to a rollback. Only a later
  * attempt can roll back, after the servers have shown that the promotion did not happen.

@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.api.Step;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.Time;
@@ -33,15 +33,15 @@ public final class Switchover {
 
   /**
    * How often the control database is checked during a wait. An outage must be detected while this
-   * instance can still release the primary ({@link Ledger#ANSWER}).
+   * instance can still release the primary ({@link FailoverLog#WRITE_TIMEOUT}).
    */
   private static final Duration BETWEEN_RECORDS = Duration.ofMillis(500);
 
-  private final Claim claim;
+  private final FailoverClaim claim;
   private final Node primary;
   private final Node target;
-  private final Servers servers;
-  private final SwitchoverReport report;
+  private final NodeOperations nodeOperations;
+  private final SwitchoverListener report;
   private final Failover failover;
   private final Time time;
   private boolean quiescing;
@@ -52,37 +52,37 @@ public final class Switchover {
    * @param target a standby of the claim's cluster
    */
   public Switchover(
-      Claim claim,
+      FailoverClaim claim,
       Node target,
-      Servers servers,
-      SwitchoverReport report,
+      NodeOperations nodeOperations,
+      SwitchoverListener report,
       Failover failover,
       Time time) {
     this.claim = claim;
-    this.primary = electorate().cluster().node(electorate().oldPrimary()).orElseThrow();
+    this.primary = topology().cluster().node(topology().oldPrimary()).orElseThrow();
     this.target = target;
-    this.servers = servers;
+    this.nodeOperations = nodeOperations;
     this.report = report;
     this.failover = failover;
     this.time = time;
   }
 
   /** Runs the switchover, and rolls it back on failure. */
-  public FailoverEnd begin() throws InterruptedException {
+  public FailoverResult begin() throws InterruptedException {
     List<Node> standbys = List.of();
     try {
       standbys = List.copyOf(failover.prepareDetach());
       failover
-          .mandate()
-          .intend(
-              Map.of(Step.QUIESCE, List.of(primary)),
-              Map.of(Step.RELEASE, List.of(primary), Step.RESTORE, standbys));
+          .authorizer()
+          .recordIntent(
+              Map.of(FailoverStep.QUIESCE, List.of(primary)),
+              Map.of(FailoverStep.RELEASE, List.of(primary), FailoverStep.RESTORE, standbys));
       quiescing = true;
       return quiesceAndPromote(standbys);
-    } catch (LedgerException lost) {
+    } catch (FailoverLogException lost) {
       return quiescing && !failover.state().isPromotionRecorded()
           ? releaseUnrecorded(standbys, lost.reason())
-          : new FailoverEnd.Suspended(lost.reason());
+          : new FailoverResult.Suspended(lost.reason());
     }
   }
 
@@ -92,30 +92,30 @@ public final class Switchover {
    *
    * @param undoing the reason for a rollback in progress; otherwise null
    */
-  public FailoverEnd carryOn(Progress progress, @Nullable String undoing)
+  public FailoverResult resume(FailoverProgress progress, @Nullable String undoing)
       throws InterruptedException {
     if (progress.promoting() != null) {
-      return failover.carryOn(progress);
+      return failover.resume(progress);
     }
-    failover.takeOver(progress);
+    failover.loadProgress(progress);
     try {
       return undo(
           "interrupted",
           Objects.requireNonNullElse(
               undoing, "the leader instance became unavailable during the switchover"));
-    } catch (LedgerException lost) {
-      return new FailoverEnd.Suspended(lost.reason());
+    } catch (FailoverLogException lost) {
+      return new FailoverResult.Suspended(lost.reason());
     }
   }
 
   /**
    * Releases the primary while the control database is unavailable. If the promotion may have been
-   * recorded, the target is reattached first, so that {@link Servers#promote} refuses it.
+   * recorded, the target is reattached first, so that {@link NodeOperations#promote} refuses it.
    */
-  private FailoverEnd releaseUnrecorded(List<Node> standbys, String reason)
+  private FailoverResult releaseUnrecorded(List<Node> standbys, String reason)
       throws InterruptedException {
-    FailoverEnd suspended = new FailoverEnd.Suspended(reason, reason);
-    if (!released && !failover.leads()) {
+    FailoverResult suspended = new FailoverResult.Suspended(reason, reason);
+    if (!released && !failover.isLeader()) {
       return suspended;
     }
     List<Node> cut = new ArrayList<>(standbys);
@@ -123,7 +123,7 @@ public final class Switchover {
       if (failover.state() == FailoverState.RECORDING_PROMOTION) {
         failover.standbys().restore(target);
         cut.remove(target);
-        if (!failover.leads()) {
+        if (!failover.isLeader()) {
           // A new leader may have promoted the target while this instance was suspended.
           return suspended;
         }
@@ -134,28 +134,28 @@ public final class Switchover {
       report.released(primary, reason);
       failover.restoreUnrecorded(cut);
       return suspended;
-    } catch (ServerException failed) {
-      return new FailoverEnd.Suspended(reason + "; " + failed.reason(), reason);
+    } catch (NodeOperationException failed) {
+      return new FailoverResult.Suspended(reason + "; " + failed.reason(), reason);
     }
   }
 
   /** Detaches the other standbys in parallel with quiescing the primary. */
-  private FailoverEnd quiesceAndPromote(Collection<Node> standbys)
-      throws LedgerException, InterruptedException {
+  private FailoverResult quiesceAndPromote(Collection<Node> standbys)
+      throws FailoverLogException, InterruptedException {
     if (!standbys.contains(target)) {
-      return undo("target-lost", failover.standbys().whyNotCut(target));
+      return undo("target-lost", failover.standbys().whyNotDetached(target));
     }
     List<Node> others = standbys.stream().filter(node -> !node.equals(target)).toList();
-    Together.Pending<Reading> cutting = failover.standbys().beginCut(others);
+    ParallelExecutor.Pending<StandbyPosition> cutting = failover.standbys().startDetach(others);
     Lsn end;
     try {
       end = quiesced();
       report.quiesced(primary, end);
-    } catch (ServerException failed) {
+    } catch (NodeOperationException failed) {
       cutting.await();
       return undo("not-quiesced", failed.reason());
     }
-    Collection<Reading> cut = cutting.await().values();
+    Collection<StandbyPosition> cut = cutting.await().values();
     return others.isEmpty() ? catchUpAndPromote(end) : readAgainAndPromote(cut);
   }
 
@@ -163,57 +163,57 @@ public final class Switchover {
    * A quiesced primary still writes WAL. Its position is read again after the detach, so that no
    * other standby can be ahead of the target.
    */
-  private FailoverEnd readAgainAndPromote(Collection<Reading> others)
-      throws LedgerException, InterruptedException {
+  private FailoverResult readAgainAndPromote(Collection<StandbyPosition> others)
+      throws FailoverLogException, InterruptedException {
     Lsn end;
     try {
       endReceiversLeft(others);
       end = quiesced();
-    } catch (ServerException failed) {
+    } catch (NodeOperationException failed) {
       return undo("not-quiesced", failed.reason());
     }
     return catchUpAndPromote(end);
   }
 
   /** A standby with blocked replay keeps receiving until the primary ends the connection. */
-  private void endReceiversLeft(Collection<Reading> cut) throws InterruptedException {
+  private void endReceiversLeft(Collection<StandbyPosition> cut) throws InterruptedException {
     List<String> left =
         cut.stream()
-            .filter(reading -> reading.receivesFrom() != null)
-            .map(reading -> electorate().waited().nameOf(reading.node()))
+            .filter(standbyPosition -> standbyPosition.receivesFrom() != null)
+            .map(standbyPosition -> topology().waited().nameOf(standbyPosition.node()))
             .toList();
     if (!left.isEmpty()) {
       try {
-        failover.mandate().take(Step.QUIESCE, primary, () -> servers.endSenders(primary, left));
-      } catch (ServerException told) {
+        failover.authorizer().runStep(FailoverStep.QUIESCE, primary, () -> nodeOperations.endSenders(primary, left));
+      } catch (NodeOperationException told) {
         // That standby may need pg_rewind then. A primary that is gone fails at the next step.
       }
     }
   }
 
-  private FailoverEnd catchUpAndPromote(Lsn end) throws LedgerException, InterruptedException {
+  private FailoverResult catchUpAndPromote(Lsn end) throws FailoverLogException, InterruptedException {
     try {
       catchUp(end);
-    } catch (ServerException failed) {
-      report.failed(Step.QUIESCE, target, failed.reason());
+    } catch (NodeOperationException failed) {
+      report.failed(FailoverStep.QUIESCE, target, failed.reason());
       return undo("target-behind", failed.reason());
     }
-    return cutAndPromote(end);
+    return detachAndPromote(end);
   }
 
-  private void catchUp(Lsn end) throws ServerException, LedgerException, InterruptedException {
+  private void catchUp(Lsn end) throws NodeOperationException, FailoverLogException, InterruptedException {
     long begun = time.nanoTime();
-    Lsn held = servers.catchUp(target, end, BETWEEN_RECORDS);
+    Lsn held = nodeOperations.catchUp(target, end, BETWEEN_RECORDS);
     for (int slices = 1; held.compareTo(end) < 0; slices++) {
       Duration waited = waited(begun, slices);
       if (waited.compareTo(CATCH_UP) >= 0) {
-        throw new ServerException(
+        throw new NodeOperationException(
             false,
             "%s holds WAL up to %s after %d ms, and the primary's ends at %s"
                 .formatted(target.name(), held, waited.toMillis(), end));
       }
-      failover.mandate().confirm(Step.QUIESCE, primary);
-      held = servers.catchUp(target, end, BETWEEN_RECORDS);
+      failover.authorizer().confirm(FailoverStep.QUIESCE, primary);
+      held = nodeOperations.catchUp(target, end, BETWEEN_RECORDS);
     }
   }
 
@@ -224,17 +224,17 @@ public final class Switchover {
     return passed.compareTo(asked) > 0 ? passed : asked;
   }
 
-  private Lsn quiesced() throws ServerException, InterruptedException {
+  private Lsn quiesced() throws NodeOperationException, InterruptedException {
     return failover
-        .mandate()
-        .take(Step.QUIESCE, primary, () -> servers.quiesce(primary, claim.term(), QUIESCE));
+        .authorizer()
+        .runStep(FailoverStep.QUIESCE, primary, () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE));
   }
 
-  private FailoverEnd cutAndPromote(Lsn end) throws LedgerException, InterruptedException {
-    Reading held;
+  private FailoverResult detachAndPromote(Lsn end) throws FailoverLogException, InterruptedException {
+    StandbyPosition held;
     try {
-      held = cutTarget();
-    } catch (ServerException failed) {
+      held = detachTarget();
+    } catch (NodeOperationException failed) {
       return undo("target-lost", failed.reason());
     }
     String lacking = lacking(held, end);
@@ -250,80 +250,80 @@ public final class Switchover {
   }
 
   /** Some delays, such as a slow archive, become visible only after the detach. */
-  private Reading cutTarget() throws ServerException, LedgerException, InterruptedException {
-    Reading held = failover.standbys().cutNow(target);
+  private StandbyPosition detachTarget() throws NodeOperationException, FailoverLogException, InterruptedException {
+    StandbyPosition held = failover.standbys().detachNow(target);
     long begun = time.nanoTime();
     for (int slices = 0;
         held.staysInRecovery() && waited(begun, slices).compareTo(HELD_UP) < 0;
         slices++) {
-      failover.mandate().confirm(Step.QUIESCE, primary);
-      held = servers.settled(held, BETWEEN_RECORDS);
+      failover.authorizer().confirm(FailoverStep.QUIESCE, primary);
+      held = nodeOperations.awaitPromotable(held, BETWEEN_RECORDS);
     }
     return held;
   }
 
   /** Sessions with asynchronous commits can bypass the fence by turning read-only mode off. */
-  private Loss loss() {
-    List<String> exempt = electorate().waited().exempt();
-    return exempt.isEmpty() ? new Loss.None() : new Loss.Unwaited(0, exempt);
+  private DataLoss loss() {
+    List<String> exempt = topology().waited().exempt();
+    return exempt.isEmpty() ? new DataLoss.None() : new DataLoss.Unwaited(0, exempt);
   }
 
   /** Returns why the target may lack acknowledged commits, or null. */
-  private @Nullable String lacking(Reading reading, Lsn end) {
-    if (reading.receivesFrom() != null) {
-      return "still receives WAL from %s after it was detached".formatted(reading.receivesFrom());
+  private @Nullable String lacking(StandbyPosition standbyPosition, Lsn end) {
+    if (standbyPosition.receivesFrom() != null) {
+      return "still receives WAL from %s after it was detached".formatted(standbyPosition.receivesFrom());
     }
-    if (reading.timeline() != electorate().timeline()) {
+    if (standbyPosition.timeline() != topology().timeline()) {
       return "is on timeline %d, and %s on %d"
-          .formatted(reading.timeline(), primary.name(), electorate().timeline());
+          .formatted(standbyPosition.timeline(), primary.name(), topology().timeline());
     }
-    return reading.position().compareTo(end) >= 0
+    return standbyPosition.position().compareTo(end) >= 0
         ? null
         : "was detached at %s, but the WAL of %s ends at %s"
-            .formatted(reading.position(), primary.name(), end);
+            .formatted(standbyPosition.position(), primary.name(), end);
   }
 
   /**
    * Rolls back. The rollback intent was recorded in advance, so the leader releases the primary at
    * once. If the primary has died, the switchover stays open and later continues as a failover.
    */
-  private FailoverEnd undo(String rule, String reason)
-      throws LedgerException, InterruptedException {
+  private FailoverResult undo(String rule, String reason)
+      throws FailoverLogException, InterruptedException {
     try {
-      if (quiescing && failover.leads()) {
+      if (quiescing && failover.isLeader()) {
         releaseNow();
       } else {
-        failover.mandate().intend(Map.of(Step.RELEASE, List.of(primary)));
-        failover.mandate().take(Step.RELEASE, primary, this::release);
+        failover.authorizer().recordIntent(Map.of(FailoverStep.RELEASE, List.of(primary)));
+        failover.authorizer().runStep(FailoverStep.RELEASE, primary, this::release);
       }
-    } catch (ServerException failed) {
-      return new FailoverEnd.Suspended(reason + "; " + failed.reason(), reason);
+    } catch (NodeOperationException failed) {
+      return new FailoverResult.Suspended(reason + "; " + failed.reason(), reason);
     }
-    failover.mandate().requireLastRecord();
-    FailoverEnd end = failover.giveBack(rule, reason);
-    if (end instanceof FailoverEnd.Suspended suspended) {
-      return new FailoverEnd.Suspended(suspended.reason(), reason);
+    failover.authorizer().requireLastRecord();
+    FailoverResult end = failover.rollBack(rule, reason);
+    if (end instanceof FailoverResult.Suspended suspended) {
+      return new FailoverResult.Suspended(suspended.reason(), reason);
     }
     report.released(primary, reason);
     return end;
   }
 
-  private void releaseNow() throws ServerException {
-    report.intended(Step.RELEASE, List.of(primary));
+  private void releaseNow() throws NodeOperationException {
+    report.intended(FailoverStep.RELEASE, List.of(primary));
     try {
       released = release();
-    } catch (ServerException failed) {
-      report.failed(Step.RELEASE, primary, failed.reason());
+    } catch (NodeOperationException failed) {
+      report.failed(FailoverStep.RELEASE, primary, failed.reason());
       throw failed;
     }
   }
 
-  private boolean release() throws ServerException {
-    servers.release(primary, claim.term());
+  private boolean release() throws NodeOperationException {
+    nodeOperations.release(primary, claim.term());
     return true;
   }
 
-  private Electorate electorate() {
+  private PreFailoverTopology topology() {
     return claim.electorate();
   }
 }

@@ -9,7 +9,7 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /** Checks for conditions that prevent the promotion of a standby. */
@@ -69,7 +69,7 @@ final class PromotionChecks {
                       .standbys()
                       .filter(standby -> lowerLimits(facts, standby).findAny().isEmpty())
                       .filter(standby -> targets(standby).findAny().isEmpty())
-                      .filter(FollowerFindings::isPaused)
+                      .filter(StandbyFindings::isPaused)
                       .map(standby -> Hit.on(standby, "", "")),
               "{node} has WAL replay paused and will not be promoted.",
               "Resume replay. If the log reports insufficient parameter settings, raise"
@@ -81,8 +81,8 @@ final class PromotionChecks {
               "replication is synchronous, and a standby lacks another standby's slot"
                   + " that can be neither created nor bypassed",
               facts ->
-                  FollowerFindings.missingSlots(
-                      facts, reader -> facts.synchronous() && FollowerFindings.isBound(reader)),
+                  StandbyFindings.missingSlots(
+                      facts, reader -> facts.synchronous() && StandbyFindings.requiresSlot(reader)),
               "{node} lacks the replication slot {name}: after its promotion, the"
                   + " standby using that slot could not stream and commits would block.",
               "Allow the Failover Dashboard role to create slots, and raise"
@@ -94,7 +94,7 @@ final class PromotionChecks {
               FORBIDS_BOTH,
               "replication is synchronous, and no standby could stream from a promoted"
                   + " standby",
-              facts -> facts.synchronous() ? FollowerFindings.notFollowed(facts) : Stream.empty(),
+              facts -> facts.synchronous() ? StandbyFindings.notFollowed(facts) : Stream.empty(),
               "{node} would have no standbys after its promotion, so commits would"
                   + " block: {name}.",
               "{value}",
@@ -136,7 +136,7 @@ final class PromotionChecks {
               "nobody-left",
               FORBIDS_BOTH,
               "an earlier check blocks every candidate",
-              CommitWaits::nobodyLeft,
+              SynchronousCommitFindings::allCandidatesBlocked,
               "No standby can be promoted: other findings block {name}.",
               "Fix the findings of at least one standby.",
               null),
@@ -157,7 +157,7 @@ final class PromotionChecks {
               FORBIDS_FAILOVER,
               "automatic failover is disabled in the policy",
               facts ->
-                  facts.cluster().policy().automaticFailover() || facts.acts().notUs()
+                  facts.cluster().policy().automaticFailover() || facts.acts().isMonitorOnly()
                       ? Stream.empty()
                       : Stream.of(Hit.everywhere("", "")),
               "Automatic failover is disabled.",
@@ -166,12 +166,12 @@ final class PromotionChecks {
 
   private PromotionChecks() {}
 
-  private static Function<ClusterFacts, Stream<Hit>> missingProgram(String command) {
+  private static Function<ReadinessContext, Stream<Hit>> missingProgram(String command) {
     return facts ->
         ofAll(Kind.MISSING_PROGRAM).apply(facts).filter(hit -> hit.name().equals(command));
   }
 
-  private static Stream<Hit> lowerLimits(ClusterFacts facts, Inspection standby) {
+  private static Stream<Hit> lowerLimits(ReadinessContext facts, ServerInspection standby) {
     return facts.primary().stream()
         .flatMap(primary ->
             LIMITS.stream()
@@ -179,7 +179,7 @@ final class PromotionChecks {
                 .map(limit -> Hit.on(standby, limit, primary.setting(limit))));
   }
 
-  private static Stream<Hit> targets(Inspection standby) {
+  private static Stream<Hit> targets(ServerInspection standby) {
     return TARGETS.stream()
         .filter(target -> !standby.setting(target).isEmpty())
         .map(target -> Hit.on(standby, target, standby.setting(target)));

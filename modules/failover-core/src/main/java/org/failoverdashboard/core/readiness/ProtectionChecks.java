@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
-import org.failoverdashboard.regions.api.postgres.QuorumList;
+import org.failoverdashboard.regions.api.postgres.QuorumStandbyNames;
 
 /** Advisory checks for gaps in availability and commit durability. They block nothing. */
 final class ProtectionChecks {
@@ -50,7 +50,7 @@ final class ProtectionChecks {
                   facts.cluster().policy().profile() == TimingProfile.FASTEST
                           && facts.cluster().policy().automaticFailover()
                           && facts.cluster().nodes().size() > 1
-                          && !facts.acts().notUs()
+                          && !facts.acts().isMonitorOnly()
                       ? Stream.of(Hit.everywhere("", ""))
                       : Stream.empty(),
               "With the fastest timing profile, a restart of the primary or a short network outage can trigger a failover.",
@@ -66,7 +66,7 @@ final class ProtectionChecks {
                       ? Stream.empty()
                       : facts
                           .standbys()
-                          .filter(it -> facts.cluster().nearerHome().contains(it.node()))
+                          .filter(it -> facts.cluster().failbackCandidates().contains(it.node()))
                           .map(standby -> Hit.on(standby, standby.node().region(), "")),
               "The primary is outside the preferred region {name}, where {node} runs.",
               "Switch over to {node} when convenient. If the policy has a failback"
@@ -93,10 +93,10 @@ final class ProtectionChecks {
                           facts
                               .standbys()
                               .flatMap(standby ->
-                                  CommitWaits.lessProtected(facts, primary, standby)
+                                  SynchronousCommitFindings.lessProtected(facts, primary, standby)
                                       .map(why ->
                                           Hit.on(
-                                              standby, why, CommitWaits.protection(facts, primary)))
+                                              standby, why, SynchronousCommitFindings.protection(facts, primary)))
                                       .stream())),
               "If {node} is promoted, commits will be less protected: {name}.",
               "Use the same setting on all nodes and list every node in it. A server"
@@ -109,7 +109,7 @@ final class ProtectionChecks {
                   + " setting that enough streaming standbys satisfy",
               facts ->
                   facts.primary().stream()
-                      .flatMap(primary -> CommitWaits.waitsNoMore(facts, primary)),
+                      .flatMap(primary -> SynchronousCommitFindings.synchronousCommitSuspended(facts, primary)),
               "{node} commits asynchronously, although {name} is configured for"
                   + " synchronous replication: recent commits can be lost if {node} fails.",
               "If synchronous replication was suspended (commit-alone), enable it"
@@ -126,7 +126,7 @@ final class ProtectionChecks {
                           facts
                               .standbys()
                               .flatMap(standby ->
-                                  FollowerFindings.lessKept(primary, standby)
+                                  StandbyFindings.missingWalFeatures(primary, standby)
                                       .map(what -> Hit.on(standby, what, "")))),
               "If {node} is promoted, {name}.",
               "Copy archive_mode, archive_command and wal_level from the primary, and"
@@ -143,7 +143,7 @@ final class ProtectionChecks {
                           facts
                               .exempt()
                               .map(owner ->
-                                  Hit.on(primary, owner, CommitWaits.waitingAgain(owner)))),
+                                  Hit.on(primary, owner, SynchronousCommitFindings.waitingAgain(owner)))),
               "Commits of {name} on {node} do not wait for a standby to flush them, so"
                   + " a failover may lose them.",
               "If this is not intended, enable synchronous_commit for them.",
@@ -198,7 +198,7 @@ final class ProtectionChecks {
                           standby
                               .all(Kind.RECEIVER)
                               .filter(
-                                  receiver -> !CommitWaits.mayBeWaitedFor(facts, receiver.name()))
+                                  receiver -> !SynchronousCommitFindings.mayBeWaitedFor(facts, receiver.name()))
                               .map(receiver ->
                                   Hit.on(standby, receiver.name(), standby.node().name()))),
               "{node} streams as {name}, which synchronous_standby_names does not list,"
@@ -229,11 +229,11 @@ final class ProtectionChecks {
               "no synchronous quorum can fence the primary, and the policy only alerts"
                   + " when it is unresponsive",
               facts ->
-                  facts.lost().outcome() == Outcome.FAIL_OVER
+                  facts.lost().outcome() == DecisionOutcome.FAIL_OVER
                           && facts.primary().isPresent()
-                          && facts.cluster().policy().onSilenceWithoutQuorum() == Response.ALERT
+                          && facts.cluster().policy().onSilenceWithoutQuorum() == FailureResponse.ALERT
                       ? Stream.ofNullable(facts.lost().loss())
-                          .flatMap(loss -> loss.whyUnstopped().stream())
+                          .flatMap(loss -> loss.splitBrainRisk().stream())
                           .map(why -> Hit.everywhere(why, ""))
                       : Stream.empty(),
               "An unresponsive primary would not be failed over automatically, because"
@@ -245,7 +245,7 @@ final class ProtectionChecks {
   private ProtectionChecks() {}
 
   /** Returns the role or database that owns the setting, in ALTER syntax. */
-  private static String owner(Inspection server, Fact setting) {
+  private static String owner(ServerInspection server, Fact setting) {
     String role = "ROLE " + server.first(Kind.SERVER).map(Fact::more).orElse("");
     String database = "DATABASE " + server.first(Kind.DATABASE).map(Fact::name).orElse("");
     return switch (setting.more()) {
@@ -256,22 +256,22 @@ final class ProtectionChecks {
   }
 
   /** Finds a generated synchronous standby list that no longer matches the nodes. */
-  private static Stream<Hit> outdatedList(ClusterFacts facts) {
+  private static Stream<Hit> outdatedList(ReadinessContext facts) {
     return facts.primary().stream()
         .flatMap(primary ->
-            QuorumList.nodes(primary.setting(CommitWaits.NAMES)).stream()
+            QuorumStandbyNames.nodes(primary.setting(SynchronousCommitFindings.NAMES)).stream()
                 .flatMap(listed -> difference(listed, today(facts, primary.node())))
                 .map(what -> Hit.on(primary, what, primary.node().address().toString())));
   }
 
   /** Returns whether too few nodes remain to enable synchronous replication again. */
-  private static boolean areTooFew(ClusterFacts facts) {
+  private static boolean areTooFew(ReadinessContext facts) {
     return facts.primary().stream()
-        .anyMatch(primary -> today(facts, primary.node()).size() - 1 < QuorumList.FEWEST_STANDBYS);
+        .anyMatch(primary -> today(facts, primary.node()).size() - 1 < QuorumStandbyNames.FEWEST_STANDBYS);
   }
 
   /** Returns the primary and the promotable nodes. */
-  private static Set<String> today(ClusterFacts facts, Node primary) {
+  private static Set<String> today(ReadinessContext facts, Node primary) {
     return facts.cluster().nodes().stream()
         .filter(node -> node.promotion() != Promotion.NEVER || node.equals(primary))
         .map(Node::name)

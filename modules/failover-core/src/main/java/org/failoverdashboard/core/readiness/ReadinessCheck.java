@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ record ReadinessCheck(
     String id,
     Severity severity,
     String when,
-    Function<ClusterFacts, Stream<Hit>> hits,
+    Function<ReadinessContext, Stream<Hit>> hits,
     String consequence,
     String remedy,
     @Nullable String statement) {
@@ -53,7 +53,7 @@ record ReadinessCheck(
    * @param node the server it is about; empty for the whole cluster
    */
   record Hit(Optional<Node> node, String name, String value) {
-    static Hit on(Inspection server, String name, String value) {
+    static Hit on(ServerInspection server, String name, String value) {
       return new Hit(Optional.of(server.node()), name, value);
     }
 
@@ -73,7 +73,7 @@ record ReadinessCheck(
   }
 
   /** One finding for each server, however much was found there. */
-  Stream<Finding> findings(ClusterFacts facts) {
+  Stream<Finding> findings(ReadinessContext facts) {
     return hits
         .apply(facts)
         .collect(groupingBy(Hit::node, LinkedHashMap::new, toList()))
@@ -82,7 +82,7 @@ record ReadinessCheck(
         .map(found -> finding(facts, found));
   }
 
-  private Finding finding(ClusterFacts facts, List<Hit> found) {
+  private Finding finding(ReadinessContext facts, List<Hit> found) {
     Hit first = found.getFirst();
     String names = all(found, Hit::name);
     String values = all(found, Hit::value);
@@ -105,21 +105,21 @@ record ReadinessCheck(
   }
 
   /** A failover does not need the primary, so a problem there blocks only a switchover. */
-  private Severity severityOf(ClusterFacts facts, Hit hit) {
+  private Severity severityOf(ReadinessContext facts, Hit hit) {
     boolean ofPrimary =
         hit.node().filter(node -> node.id().equals(facts.cluster().primary())).isPresent();
     return ofPrimary && severity == Severity.FORBIDS_BOTH ? Severity.FORBIDS_SWITCHOVER : severity;
   }
 
-  static Function<ClusterFacts, Stream<Hit>> ofPrimary(Kind kind) {
+  static Function<ReadinessContext, Stream<Hit>> ofPrimary(Kind kind) {
     return facts -> facts.primary().stream().flatMap(server -> hitsOn(server, kind));
   }
 
-  static Function<ClusterFacts, Stream<Hit>> ofAll(Kind kind) {
+  static Function<ReadinessContext, Stream<Hit>> ofAll(Kind kind) {
     return facts -> facts.answered().flatMap(server -> hitsOn(server, kind));
   }
 
-  static Stream<Hit> hitsOn(Inspection server, Kind kind) {
+  static Stream<Hit> hitsOn(ServerInspection server, Kind kind) {
     return server.all(kind).map(fact -> Hit.on(server, fact.name(), fact.value()));
   }
 }

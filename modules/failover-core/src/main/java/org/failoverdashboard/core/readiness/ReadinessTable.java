@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 
 /**
  * Runs all readiness checks for a cluster. docs/readiness.md is generated from them. A check that
@@ -18,21 +18,21 @@ import org.failoverdashboard.core.api.Snapshot;
 public final class ReadinessTable {
   private static final Set<String> WHY_WATCHED =
       Set.of(
-          ManagementChecks.WATCHED,
-          ManagementChecks.MANAGED,
-          ManagementChecks.HELD,
-          ManagementChecks.TAKEN);
+          OwnershipChecks.WATCHED,
+          OwnershipChecks.MANAGED,
+          OwnershipChecks.HELD,
+          OwnershipChecks.TAKEN);
 
   static final List<ReadinessCheck> ROWS =
       Stream.of(
-              ManagementChecks.ROWS,
-              ControlChecks.ROWS,
+              OwnershipChecks.ROWS,
+              ServerAccessChecks.ROWS,
               PromotionChecks.ROWS,
               WriteChecks.ROWS,
               SwitchoverChecks.ROWS,
               RejoinChecks.ROWS,
               ProtectionChecks.ROWS,
-              UpkeepChecks.ROWS)
+              MaintenanceChecks.ROWS)
           .flatMap(List::stream)
           .toList();
 
@@ -51,10 +51,10 @@ public final class ReadinessTable {
    * @param askedAt wall-clock time of the inspection
    */
   public static Readiness of(
-      Snapshot snapshot, Equipment equipment, WhoActs acts, Instant askedAt) {
-    ClusterFacts facts = ClusterFacts.of(snapshot, equipment, acts);
+      DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver acts, Instant askedAt) {
+    ReadinessContext facts = ReadinessContext.of(snapshot, deploymentFacts, acts);
     for (ReadinessCheck row : ROWS) {
-      if (!facts.acts().notUs() || ofWatched(row)) {
+      if (!facts.acts().isMonitorOnly() || ofWatched(row)) {
         facts = facts.after(row.findings(facts).toList());
       }
     }
@@ -62,14 +62,14 @@ public final class ReadinessTable {
         askedAt,
         snapshot.nowNanos(),
         snapshot.observations().primary().map(seen -> seen.node().name()).orElse(null),
-        facts.acts().notUs(),
+        facts.acts().isMonitorOnly(),
         facts.found().stream().sorted(Comparator.comparing(Finding::severity)).toList());
   }
 
   /** Returns whether the check also applies to a cluster that is only monitored. */
   private static boolean ofWatched(ReadinessCheck row) {
     return WHY_WATCHED.contains(row.id())
-        || row.id().startsWith(ManagementChecks.PATRONI)
+        || row.id().startsWith(OwnershipChecks.PATRONI)
         || row.severity() == WORTH_KNOWING;
   }
 }

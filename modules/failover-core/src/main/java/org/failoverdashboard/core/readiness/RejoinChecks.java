@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.domain.StandbyName;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.domain.StandbyNameResolver;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Promotion;
@@ -31,7 +31,7 @@ final class RejoinChecks {
                       .filter(standby ->
                           standby.first(Kind.RECEIVER).isEmpty()
                               && !standby.setting("restore_command").equals("true"))
-                      .filter(standby -> FollowerFindings.lacksGoneWal(facts, standby))
+                      .filter(standby -> StandbyFindings.lacksGoneWal(facts, standby))
                       .map(standby -> Hit.on(standby, "", "")),
               "{node} cannot catch up: the primary has removed WAL that it needs.",
               "Rebuild it from a new base backup, and use a replication slot.",
@@ -42,8 +42,8 @@ final class RejoinChecks {
               "a standby lacks another standby's slot that cannot be created; commits"
                   + " would not block",
               facts ->
-                  FollowerFindings.missingSlots(
-                      facts, reader -> !facts.synchronous() || !FollowerFindings.isBound(reader)),
+                  StandbyFindings.missingSlots(
+                      facts, reader -> !facts.synchronous() || !StandbyFindings.requiresSlot(reader)),
               "{node} lacks the replication slot {name}: after its promotion, the"
                   + " standby using that slot would stream without a slot or not at all.",
               "Allow the Failover Dashboard role to create slots, and raise"
@@ -55,7 +55,7 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "replication is asynchronous, and no standby could stream from a promoted"
                   + " standby",
-              facts -> facts.synchronous() ? Stream.empty() : FollowerFindings.notFollowed(facts),
+              facts -> facts.synchronous() ? Stream.empty() : StandbyFindings.notFollowed(facts),
               "{node} would have no standbys after its promotion: {name}.",
               "{value}",
               null),
@@ -64,7 +64,7 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "a standby that may be promoted has no line in its pg_hba.conf for the address from"
                   + " which another one streams",
-              ReplicationRules::refusals,
+              HbaRules::refusals,
               "{node} would reject replication connections from {name} after its promotion.",
               "Copy the primary's pg_hba.conf replication entry for {value} and reload.",
               "SELECT pg_reload_conf()"),
@@ -72,7 +72,7 @@ final class RejoinChecks {
               "no-password-line",
               LONG_WAY_BACK,
               "a standby's password file has no entry for another promotable node",
-              FollowerFindings::withoutPassword,
+              StandbyFindings::withoutPassword,
               "{node} could not stream from {name} after a failover: its password file"
                   + " has no entry for {value}.",
               "Add an entry to the password file on {node}, or use * as host and port."
@@ -85,7 +85,7 @@ final class RejoinChecks {
               facts ->
                   facts
                       .standbys()
-                      .filter(standby -> !FollowerFindings.followsPromotions(standby))
+                      .filter(standby -> !StandbyFindings.followsPromotions(standby))
                       .map(standby ->
                           Hit.on(standby, standby.setting("recovery_target_timeline"), "")),
               "{node} would never follow a new primary: its recovery_target_timeline is {name}.",
@@ -166,17 +166,17 @@ final class RejoinChecks {
 
   private RejoinChecks() {}
 
-  private static Stream<Hit> rejoinsUncounted(ClusterFacts facts) {
+  private static Stream<Hit> rejoinsUncounted(ReadinessContext facts) {
     ClusterObservations seen = facts.snapshot().observations();
     return !facts.equipment().rejoins() || facts.equipment().rejoinsByName()
         ? Stream.empty()
         : seen.nodes().stream()
-            .map(node -> new Hit(Optional.of(node.node()), StandbyName.of(node, seen), ""))
+            .map(node -> new Hit(Optional.of(node.node()), StandbyNameResolver.of(node, seen), ""))
             .filter(hit -> hit.node().stream().noneMatch(it -> it.name().equals(hit.name())));
   }
 
   /** The primary's own lower ones are another matter: see limits-below-primary. */
-  private static Stream<Hit> limitsAbove(ClusterFacts facts) {
+  private static Stream<Hit> limitsAbove(ReadinessContext facts) {
     return LIMITS.stream()
         .flatMap(limit -> {
           long most =
@@ -197,8 +197,8 @@ final class RejoinChecks {
   }
 
   /** A standby keeps a slot that is named after it. */
-  private static Stream<Hit> sharedSlots(ClusterFacts facts) {
-    Map<String, List<Inspection>> readers =
+  private static Stream<Hit> sharedSlots(ReadinessContext facts) {
+    Map<String, List<ServerInspection>> readers =
         facts
             .standbys()
             .filter(it -> !slot(it).isEmpty())
@@ -209,12 +209,12 @@ final class RejoinChecks {
         .map(reader -> Hit.on(reader, slot(reader), slotNamedAfter(reader)));
   }
 
-  private static String slot(Inspection standby) {
+  private static String slot(ServerInspection standby) {
     return standby.setting("primary_slot_name");
   }
 
   /** Lower-case letters, numbers and underscores (PostgreSQL manual, 26.2.6.1). */
-  private static String slotNamedAfter(Inspection standby) {
+  private static String slotNamedAfter(ServerInspection standby) {
     return standby.node().name().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_]", "_");
   }
 }

@@ -6,10 +6,10 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.regions.api.postgres.RightQuestions;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /** Checks for conditions that block a switchover but not a failover. */
 final class SwitchoverChecks {
@@ -42,7 +42,7 @@ final class SwitchoverChecks {
               facts ->
                   facts.primary().stream()
                       .filter(
-                          server -> server.missing(RightQuestions.SUPERUSERS).findAny().isPresent())
+                          server -> server.missing(PrivilegeQueries.SUPERUSERS).findAny().isPresent())
                       .flatMap(server ->
                           server
                               .all(Kind.SUPERUSER_SESSION)
@@ -102,7 +102,7 @@ final class SwitchoverChecks {
               facts ->
                   facts
                       .standbys()
-                      .filter(FollowerFindings::isDelayed)
+                      .filter(StandbyFindings::isDelayed)
                       .map(standby ->
                           Hit.on(
                               standby,
@@ -133,7 +133,7 @@ final class SwitchoverChecks {
    * What the startup process waits for while it neither replays nor waits for the next WAL
    * (PostgreSQL manual, 27.2.3 "pg_stat_activity"); empty while it gets on.
    */
-  private static Optional<String> heldUp(Inspection standby) {
+  private static Optional<String> heldUp(ServerInspection standby) {
     return standby.first(Kind.REPLAY).filter(replay -> !replay.more().isEmpty()).map(Fact::name);
   }
 }

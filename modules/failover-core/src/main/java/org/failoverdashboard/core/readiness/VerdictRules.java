@@ -6,9 +6,9 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -32,43 +32,43 @@ public final class VerdictRules {
    * @param predicted the decision if the primary crashed now
    */
   public static FailoverVerdict of(
-      Snapshot now, @Nullable Readiness readiness, Decision predicted) {
+      DecisionSnapshot now, @Nullable Readiness readiness, Decision predicted) {
     if (readiness != null && readiness.watchedOnly()) {
       return new FailoverVerdict(
           FailoverState.MONITOR_ONLY,
           firstBlocker(readiness).orElse("Another system manages this cluster."));
     }
-    if (now.circumstances().failoverRunning() || !now.diagnosis().kind().takesWrites()) {
+    if (now.circumstances().failoverRunning() || !now.diagnosis().kind().acceptsWrites()) {
       return duringOutage(now);
     }
     if (readiness == null) {
       return new FailoverVerdict(FailoverState.CHECKING, "The readiness checks have not run yet.");
     }
-    Snapshot crashed = now.ifPrimaryDied();
+    DecisionSnapshot crashed = now.ifPrimaryDied();
     Optional<Duration> delay = RuleTable.failsOverIn(crashed, predicted);
     Optional<String> blocker = firstBlocker(readiness);
     boolean refused =
-        predicted.first().isEmpty()
-            || (predicted.outcome() != Outcome.FAIL_OVER && delay.isEmpty());
+        predicted.bestCandidate().isEmpty()
+            || (predicted.outcome() != DecisionOutcome.FAIL_OVER && delay.isEmpty());
     // A finding about the time after a failover must not hide that none would start.
     if (blocker.isPresent()
-        && (!refused || readiness.unmet().getFirst().severity().forbidsFailover())) {
+        && (!refused || readiness.blockers().getFirst().severity().forbidsFailover())) {
       return new FailoverVerdict(FailoverState.NOT_READY, blocker.get());
     }
     if (refused) {
       return new FailoverVerdict(
           FailoverState.NOT_READY,
-          "Automatic failover would be refused: " + RuleTable.lasting(crashed, predicted).reason());
+          "Automatic failover would be refused: " + RuleTable.afterTimedGuards(crashed, predicted).reason());
     }
     return new FailoverVerdict(
         FailoverState.READY,
         "If the primary fails, %s will be promoted automatically."
-            .formatted(predicted.first().orElseThrow().node().name()),
+            .formatted(predicted.bestCandidate().orElseThrow().node().name()),
         delayMs(now, predicted, delay.orElse(Duration.ZERO)));
   }
 
   /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */
-  private static @Nullable Long delayMs(Snapshot now, Decision predicted, Duration guards) {
+  private static @Nullable Long delayMs(DecisionSnapshot now, Decision predicted, Duration guards) {
     boolean mayLoseData = predicted.loss() != null && !predicted.loss().isExcluded();
     long ms =
         Math.max(
@@ -78,11 +78,11 @@ public final class VerdictRules {
   }
 
   private static Optional<String> firstBlocker(Readiness readiness) {
-    return readiness.unmet().stream().map(Finding::consequence).findFirst();
+    return readiness.blockers().stream().map(Finding::consequence).findFirst();
   }
 
   /** Reports what the supervisor does. It attempts a failover regardless of the findings. */
-  public static FailoverVerdict duringOutage(Snapshot now) {
+  public static FailoverVerdict duringOutage(DecisionSnapshot now) {
     if (now.circumstances().failoverRunning()) {
       return new FailoverVerdict(FailoverState.IN_PROGRESS, "A failover or switchover is running.");
     }
@@ -96,7 +96,7 @@ public final class VerdictRules {
                   new FailoverVerdict(FailoverState.WAITING, decision.reason(), delay.toMillis()))
               .orElseGet(() ->
                   new FailoverVerdict(
-                      FailoverState.ACTION_REQUIRED, RuleTable.lasting(now, decision).reason()));
+                      FailoverState.ACTION_REQUIRED, RuleTable.afterTimedGuards(now, decision).reason()));
       case ASK_WITNESSES -> suspected(now, decision);
       case WATCH, NOTHING ->
           new FailoverVerdict(withoutAction(now.diagnosis().kind()), decision.reason());
@@ -104,7 +104,7 @@ public final class VerdictRules {
   }
 
   private static FailoverState withoutAction(Diagnosis.Kind kind) {
-    if (kind.lost() || kind == Diagnosis.Kind.PRIMARY_REJECTING) {
+    if (kind.primaryLost() || kind == Diagnosis.Kind.PRIMARY_REJECTING) {
       return FailoverState.UNCONFIRMED;
     }
     if (kind == Diagnosis.Kind.FOLLOWING) {
@@ -114,13 +114,13 @@ public final class VerdictRules {
   }
 
   /** Counts down only if a failover would follow once the standbys confirm the failure. */
-  private static FailoverVerdict suspected(Snapshot now, Decision decision) {
+  private static FailoverVerdict suspected(DecisionSnapshot now, Decision decision) {
     long timeoutMs =
         now.observations().primary().map(primary -> remainingMs(now, primary)).orElse(0L);
-    Snapshot confirmed = now.ifPrimaryDied();
+    DecisionSnapshot confirmed = now.ifPrimaryDied();
     Decision then = confirmed.decide();
     Optional<Duration> delay =
-        then.outcome() == Outcome.FAIL_OVER
+        then.outcome() == DecisionOutcome.FAIL_OVER
             ? Optional.of(Duration.ZERO)
             : RuleTable.failsOverIn(confirmed, then);
     return timeoutMs > 0 && delay.isPresent()
@@ -133,7 +133,7 @@ public final class VerdictRules {
    * Returns the rest of the silence limit; 0 for failures that time cannot confirm, such as an
    * untrusted certificate.
    */
-  private static long remainingMs(Snapshot now, NodeObservations primary) {
+  private static long remainingMs(DecisionSnapshot now, NodeObservations primary) {
     if (primary
         .failure()
         .filter(it -> it.kind().meaning() != FailureKind.Meaning.UNKNOWN)

@@ -3,7 +3,7 @@ package org.failoverdashboard.core.readiness;
 import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
 
 import java.util.List;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /** Checks for conditions that block writes, now or after a promotion. */
@@ -14,7 +14,7 @@ final class WriteChecks {
               "commits-wait",
               HOLDS_WRITES_UP,
               "commits wait for more standbys than stream from the primary",
-              facts -> facts.primary().stream().flatMap(CommitWaits::commitsWait),
+              facts -> facts.primary().stream().flatMap(SynchronousCommitFindings::commitsWait),
               "Writes on {node} are blocked: commits wait for {name}.",
               "Restore a synchronous standby, or let the primary commit without one for"
                   + " now (commit-alone, docs/operating.md).",
@@ -24,7 +24,7 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "commits on the standby that would be promoted wait for more standbys than would be"
                   + " left",
-              CommitWaits::commitsWouldWait,
+              SynchronousCommitFindings::commitsWouldWait,
               "After a failover to {name}, writes would block until the former primary"
                   + " rejoins: commits wait for {value}.",
               "Add a standby and list it in synchronous_standby_names on every node, or"
@@ -37,7 +37,7 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "a recovery command of a standby goes over the network by ssh, or ends with a status"
                   + " above 125",
-              FollowerFindings::endedByCommand,
+              StandbyFindings::endedByCommand,
               "{name} would shut down if the host used by its {value} failed with the"
                   + " primary: PostgreSQL treats an exit status above 125, as from a failed"
                   + " ssh, as fatal.",
@@ -49,7 +49,7 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "a standby that may be promoted has no line in its pg_hba.conf for the address of a"
                   + " client that the primary serves",
-              ReplicationRules::clientsRefused,
+              HbaRules::clientsRefused,
               "{name} would reject clients from {value} after its promotion.",
               "Copy the primary's pg_hba.conf entries for them and reload.",
               "SELECT pg_reload_conf()"),

@@ -5,19 +5,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.domain.Adoption;
-import org.failoverdashboard.core.domain.Facts;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.domain.AdoptionRules;
+import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.ToldIncident;
-import org.failoverdashboard.core.supervise.orders.Orders;
-import org.failoverdashboard.core.supervise.orders.PatroniRun;
-import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.core.supervise.orders.OperationRunner;
+import org.failoverdashboard.core.supervise.orders.PatroniOperationRunner;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -28,23 +28,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the decision loop of one cluster on one instance. It decides after each new observation, or
  * once a second while the cluster stays healthy, and executes the decision. It starts no thread,
- * and blocks only in its {@link Bell} and its {@link Means}.
+ * and blocks only in its {@link WakeSignal} and its {@link SupervisorContext}.
  *
  * <p>Invariant: one thread calls {@link #run}, so an instance executes one decision per cluster at
  * a time.
  */
 public final class ClusterSupervisor {
   /** Wakes the decision loop. Several signals before a wait cause one wake-up. */
-  public interface Bell {
+  public interface WakeSignal {
     /** Signals the loop without blocking. */
-    void ring();
+    void signal();
 
     /** Blocks until a signal has arrived since the previous call. */
     void await() throws InterruptedException;
   }
 
   /** When to make the next decision. */
-  public enum Next {
+  public enum NextEvaluation {
     AT_ONCE,
     /** After the next observation or timer tick, because guards can expire. */
     WHEN_WOKEN,
@@ -53,7 +53,7 @@ public final class ClusterSupervisor {
   }
 
   /** The decision interval for a healthy cluster. */
-  private static final Duration CALM = Duration.ofSeconds(1);
+  private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(1);
 
   /** Longer than a timer tick: a veto that expires within this time is not left to the timer. */
   private static final Duration VETO_EXPIRES_SOON = Duration.ofMillis(300);
@@ -62,17 +62,17 @@ public final class ClusterSupervisor {
   private static final Duration VETO_RECHECK = Duration.ofMillis(50);
 
   private final ClusterId cluster;
-  private final Means means;
-  private final Situation situation;
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
   private final DecisionListener decisions;
-  private final Preflight preflight;
-  private final Bell bell;
+  private final PreflightChecks preflightChecks;
+  private final WakeSignal wakeSignal;
   private final SupervisedCluster state;
-  private final Resumption resumption;
-  private final Corrections corrections;
-  private final Followers followers;
-  private final Orders orders;
-  private final PatroniRun patroni;
+  private final FailoverResumer failoverResumer;
+  private final PrimaryReconciler primaryReconciler;
+  private final StandbyRepointer standbyRepointer;
+  private final OperationRunner operationRunner;
+  private final PatroniOperationRunner patroni;
   private final WitnessPoller witnesses;
   private final FailoverStarter failovers;
   private final OperationDispatcher operations;
@@ -89,36 +89,36 @@ public final class ClusterSupervisor {
   private volatile boolean ending;
 
   /**
-   * @param preflight provides the readiness checks
+   * @param preflightChecks provides the readiness checks
    * @param decisions receives each automatic decision
    */
   public ClusterSupervisor(
       ClusterId cluster,
-      Means means,
-      Situation situation,
-      Preflight preflight,
+      SupervisorContext supervisorContext,
+      SnapshotFactory snapshotFactory,
+      PreflightChecks preflightChecks,
       DecisionListener decisions,
-      Bell bell) {
-    this.bell = bell;
+      WakeSignal wakeSignal) {
+    this.wakeSignal = wakeSignal;
     this.cluster = cluster;
     this.decisions = decisions;
-    this.preflight = preflight;
-    this.means = means;
-    this.situation = situation;
-    this.state = new SupervisedCluster(cluster, means, situation);
-    ClusterCounsel counsel = new ClusterCounsel(cluster, means, situation);
-    this.resumption = new Resumption(means, state, counsel);
-    this.corrections = new Corrections(means, situation, state);
-    this.followers = new Followers(means, situation);
-    this.orders = new Orders(means, situation, state, preflight);
-    this.patroni = new PatroniRun(means, situation, state, corrections, orders);
-    this.reattaching = new RetryTimer(means.time());
-    this.witnesses = new WitnessPoller(means, situation);
-    this.failovers = new FailoverStarter(cluster, means, state, preflight, corrections);
+    this.preflightChecks = preflightChecks;
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
+    this.state = new SupervisedCluster(cluster, supervisorContext, snapshotFactory);
+    ClusterFailoverAdvisor counsel = new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
+    this.failoverResumer = new FailoverResumer(supervisorContext, state, counsel);
+    this.primaryReconciler = new PrimaryReconciler(supervisorContext, snapshotFactory, state);
+    this.standbyRepointer = new StandbyRepointer(supervisorContext, snapshotFactory);
+    this.operationRunner = new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
+    this.patroni = new PatroniOperationRunner(supervisorContext, snapshotFactory, state, primaryReconciler, operationRunner);
+    this.reattaching = new RetryTimer(supervisorContext.time());
+    this.witnesses = new WitnessPoller(supervisorContext, snapshotFactory);
+    this.failovers = new FailoverStarter(cluster, supervisorContext, state, preflightChecks, primaryReconciler);
     this.operations =
         new OperationDispatcher(
-            means, situation, preflight, orders, patroni, corrections, failovers, witnesses);
-    this.calmUntilNanos = means.time().nanoTime();
+            supervisorContext, snapshotFactory, preflightChecks, operationRunner, patroni, primaryReconciler, failovers, witnesses);
+    this.calmUntilNanos = supervisorContext.time().nanoTime();
   }
 
   // ---- called by other threads; none of these blocks
@@ -128,21 +128,21 @@ public final class ClusterSupervisor {
     boolean asBefore =
         seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY
             && seen.observations().cluster().equals(healthy)
-            && seen.observations().ledElsewhere() == preflight.lately(cluster).watchedOnly();
+            && seen.observations().ledElsewhere() == preflightChecks.cached(cluster).watchedOnly();
     if (asBefore) {
-      timePasses();
+      onTick();
     } else {
       wake();
     }
   }
 
   private void wake() {
-    bell.ring();
+    wakeSignal.signal();
   }
 
   /** Handles a timer tick, and wakes the loop if a decision is due. */
-  public void timePasses() {
-    if (means.time().nanoTime() - calmUntilNanos >= 0 || awaited()) {
+  public void onTick() {
+    if (supervisorContext.time().nanoTime() - calmUntilNanos >= 0 || isVoteAwaited()) {
       wake();
     }
   }
@@ -152,8 +152,8 @@ public final class ClusterSupervisor {
    *
    * @return whether it was queued
    */
-  public boolean carryOn(Claim claim) {
-    boolean news = resumption.offer(claim);
+  public boolean resume(FailoverClaim claim) {
+    boolean news = failoverResumer.offer(claim);
     if (news) {
       wake();
     }
@@ -161,26 +161,26 @@ public final class ClusterSupervisor {
   }
 
   /** Takes over an open incident from a previous leader instance. */
-  public void inherit(ToldIncident incident) {
+  public void takeOverIncident(RecordedIncident incident) {
     state.offer(incident);
     wake();
   }
 
   /** Queues a requested operation. */
-  public void carryOut(PlacedOrder ordered) {
-    orders.offer(ordered);
+  public void submit(PendingOperation ordered) {
+    operationRunner.offer(ordered);
     wake();
   }
 
   /** Ends {@link #run} once no failover or switchover is in progress. */
-  public void end() {
+  public void stop() {
     ending = true;
-    bell.ring();
+    wakeSignal.signal();
   }
 
   /** Returns whether another instance is waiting for this instance's vote. */
-  boolean awaited() {
-    return situation.awaited(cluster);
+  boolean isVoteAwaited() {
+    return snapshotFactory.isVoteAwaited(cluster);
   }
 
   // ---- called by the supervisor thread
@@ -191,20 +191,20 @@ public final class ClusterSupervisor {
    * @param failures receives unexpected errors
    */
   public void run(Consumer<RuntimeException> failures) throws InterruptedException {
-    bell.await();
-    while (!ending || situation.isActing(cluster)) {
-      considerSafely(failures);
-      bell.await();
+    wakeSignal.await();
+    while (!ending || snapshotFactory.isActing(cluster)) {
+      evaluateSafely(failures);
+      wakeSignal.await();
     }
   }
 
   /** Keeps the loop alive when a decision throws. */
-  private void considerSafely(Consumer<RuntimeException> failures) throws InterruptedException {
+  private void evaluateSafely(Consumer<RuntimeException> failures) throws InterruptedException {
     try {
-      switch (consider()) {
+      switch (evaluate()) {
         case AT_ONCE -> wake();
         case WHEN_WOKEN -> {}
-        case WHEN_OBSERVED -> calmUntilNanos = means.time().nanoTime() + CALM.toNanos();
+        case WHEN_OBSERVED -> calmUntilNanos = supervisorContext.time().nanoTime() + HEALTHY_INTERVAL.toNanos();
       }
     } catch (RuntimeException unexpected) {
       failed();
@@ -214,84 +214,84 @@ public final class ClusterSupervisor {
 
   /** Delays the next action after an unexpected error. */
   void failed() {
-    state.leave();
+    state.releaseClaim();
     state.retry().backOff();
   }
 
   /** Makes one decision and executes it. */
-  public Next consider() throws InterruptedException {
+  public NextEvaluation evaluate() throws InterruptedException {
     // Reset before reading the observations, so that any later observation wakes the loop.
     healthy = null;
-    ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
+    ClusterObserved seen = supervisorContext.watches().cluster(cluster).orElse(null);
     if (seen == null) {
-      return Next.WHEN_WOKEN;
+      return NextEvaluation.WHEN_WOKEN;
     }
     state.inherit();
-    situation.testify(seen);
-    PlacedOrder naming = orders.naming().orElse(null);
-    means.watches().leaveAlone(cluster, preflight.lately(cluster).watchedOnly());
+    snapshotFactory.voteOnPromotion(seen);
+    PendingOperation naming = operationRunner.pendingAdoption().orElse(null);
+    supervisorContext.watches().setExternallyManaged(cluster, preflightChecks.cached(cluster).watchedOnly());
     boolean wait = state.retry().tooSoon() && naming == null;
-    Claim begun = wait ? null : resumption.take().orElse(null);
+    FailoverClaim begun = wait ? null : failoverResumer.take().orElse(null);
     if (begun != null) {
-      followers.leave();
+      standbyRepointer.cancel();
       // Ownership is unknown until every node was probed. No failover resumes before then.
       boolean known = begun.target() != null || seen.observations().complete();
-      if (known && preflight.before(seen).watchedOnly()) {
-        resumption.leave(begun);
-        return Next.AT_ONCE;
+      if (known && preflightChecks.recent(seen).watchedOnly()) {
+        failoverResumer.yieldToOtherManager(begun);
+        return NextEvaluation.AT_ONCE;
       }
       if (naming != null
-          && Adoption.decide(situation.snapshot(seen), Objects.requireNonNull(naming.target()))
+          && AdoptionRules.decide(snapshotFactory.snapshot(seen), Objects.requireNonNull(naming.target()))
                   .outcome()
-              == Outcome.ADOPT
-          && resumption.giveWay(begun, Objects.requireNonNull(naming.target()), seen)) {
-        return Next.AT_ONCE;
+              == DecisionOutcome.ADOPT
+          && failoverResumer.yieldToAdoption(begun, Objects.requireNonNull(naming.target()), seen)) {
+        return NextEvaluation.AT_ONCE;
       }
-      return resumption.resume(begun, seen) ? Next.WHEN_WOKEN : witnesses.poll(seen);
+      return failoverResumer.resume(begun, seen) ? NextEvaluation.WHEN_WOKEN : witnesses.poll(seen);
     }
-    PlacedOrder ordered = orders.take().orElse(null);
+    PendingOperation ordered = operationRunner.take().orElse(null);
     if (ordered != null) {
-      followers.leave();
+      standbyRepointer.cancel();
       return operations.execute(ordered, seen);
     }
-    long token = means.leadership().token();
+    long token = supervisorContext.leadership().token();
     patroni.withdraw(seen.observations(), token);
-    Snapshot snapshot = situation.routine(seen);
+    DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(seen);
     Decision decision = followed(snapshot, failovers.permitted(snapshot.decide(), seen), seen);
     decisions.decided(snapshot, decision);
-    boolean lost = tendFollowers(snapshot, decision, token);
+    boolean lost = repointStandbys(snapshot, decision, token);
     switch (decision.outcome()) {
       case NOTHING -> {
         state.recovered(snapshot);
         if (state.retry().tooSoon() || lost) {
-          return Next.WHEN_WOKEN;
+          return NextEvaluation.WHEN_WOKEN;
         }
         if (seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {
           healthy = seen.observations().cluster();
         }
-        return Next.WHEN_OBSERVED;
+        return NextEvaluation.WHEN_OBSERVED;
       }
-      case WATCH -> state.watching(snapshot, decision);
+      case WATCH -> state.updateIncident(snapshot, decision);
       case ASK_WITNESSES -> {
-        state.watching(snapshot, decision);
+        state.updateIncident(snapshot, decision);
         reattach(seen, decision, token);
         return witnesses.poll(seen);
       }
-      case ADOPT -> corrections.adopt(snapshot, decision, token);
-      case FENCE -> corrections.fence(snapshot, decision, token);
-      case RELEASE -> corrections.release(snapshot, decision, token);
+      case ADOPT -> primaryReconciler.adopt(snapshot, decision, token);
+      case FENCE -> primaryReconciler.fence(snapshot, decision, token);
+      case RELEASE -> primaryReconciler.release(snapshot, decision, token);
       case FAIL_OVER -> {
         if (!state.retry().tooSoon()) {
-          Duration forOthers = situation.forOthers(seen.observations().cluster());
+          Duration forOthers = snapshotFactory.queueDelay(seen.observations().cluster());
           if (forOthers.isPositive()) {
-            means.time().sleep(forOthers);
-            return Next.AT_ONCE;
+            supervisorContext.time().sleep(forOthers);
+            return NextEvaluation.AT_ONCE;
           }
-          if (!situation.stillHolds(snapshot)) {
-            situation.madeRoom(cluster);
-            return Next.AT_ONCE;
+          if (!snapshotFactory.isStillValid(snapshot)) {
+            snapshotFactory.releaseQueueSlot(cluster);
+            return NextEvaluation.AT_ONCE;
           }
-          failovers.start(means.emitter().newId(), snapshot, decision, token);
+          failovers.start(supervisorContext.emitter().newId(), snapshot, decision, token);
         }
       }
       case REFUSE -> {
@@ -301,50 +301,50 @@ public final class ClusterSupervisor {
       case SWITCH_OVER ->
           throw new IllegalStateException("The rule table must not return SWITCH_OVER.");
     }
-    return Next.WHEN_WOKEN;
+    return NextEvaluation.WHEN_WOKEN;
   }
 
   /**
    * Accepts a new primary in a monitor-only cluster, where another manager decides on data loss.
    */
-  private Decision followed(Snapshot snapshot, Decision decision, ClusterObserved seen)
+  private Decision followed(DecisionSnapshot snapshot, Decision decision, ClusterObserved seen)
       throws InterruptedException {
-    Optional<Decision> following = ReadinessRules.follow(snapshot, decision);
-    return following.isPresent() && preflight.before(seen).watchedOnly()
+    Optional<Decision> following = ReadinessRules.adoptExternalPromotion(snapshot, decision);
+    return following.isPresent() && preflightChecks.recent(seen).watchedOnly()
         ? following.get()
         : decision;
   }
 
   /** Repoints standbys, unless the primary is changing or may change soon. */
-  private boolean tendFollowers(Snapshot snapshot, Decision decision, long token)
+  private boolean repointStandbys(DecisionSnapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     return switch (decision.outcome()) {
       case NOTHING, WATCH ->
-          !preflight.lately(cluster).watchedOnly()
-              && followers.tend(snapshot.observations(), token);
+          !preflightChecks.cached(cluster).watchedOnly()
+              && standbyRepointer.reconcile(snapshot.observations(), token);
       case ASK_WITNESSES, ADOPT, FENCE, RELEASE, FAIL_OVER, REFUSE, SWITCH_OVER -> {
-        followers.leave();
+        standbyRepointer.cancel();
         yield false;
       }
     };
   }
 
-  private Next awaitVetoExpiry(Snapshot snapshot, Decision decision) throws InterruptedException {
+  private NextEvaluation awaitVetoExpiry(DecisionSnapshot snapshot, Decision decision) throws InterruptedException {
     Duration remaining = RuleTable.failsOverIn(snapshot, decision).orElse(null);
     if (remaining == null || remaining.compareTo(VETO_EXPIRES_SOON) > 0) {
-      return Next.WHEN_WOKEN;
+      return NextEvaluation.WHEN_WOKEN;
     }
-    means.time().sleep(remaining.compareTo(VETO_RECHECK) < 0 ? remaining : VETO_RECHECK);
-    return Next.AT_ONCE;
+    supervisorContext.time().sleep(remaining.compareTo(VETO_RECHECK) < 0 ? remaining : VETO_RECHECK);
+    return NextEvaluation.AT_ONCE;
   }
 
   private void reattach(ClusterObserved seen, Decision decision, long token)
       throws InterruptedException {
-    if (decision.rule().equals(RuleTable.LEFT_CUT)
-        && means.leadership().leading()
+    if (decision.rule().equals(RuleTable.LEFT_DETACHED)
+        && supervisorContext.leadership().leading()
         && !reattaching.tooSoon()
-        && !preflight.before(seen).watchedOnly()) {
-      if (followers.reattach(seen.observations(), token)) {
+        && !preflightChecks.recent(seen).watchedOnly()) {
+      if (standbyRepointer.reattach(seen.observations(), token)) {
         reattaching.reset();
       } else {
         reattaching.backOff();
@@ -355,19 +355,19 @@ public final class ClusterSupervisor {
   // ---- called by the warm-up timer
 
   /** Warms up the failover and switchover code without side effects. */
-  public void rehearse() throws InterruptedException {
-    ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
+  public void warmUp() throws InterruptedException {
+    ClusterObserved seen = supervisorContext.watches().cluster(cluster).orElse(null);
     if (seen == null) {
       return;
     }
-    Snapshot snapshot = situation.snapshot(seen);
-    Rehearsal.ofLoss(snapshot, means.watches(), means.time());
-    Optional<Electorate> electorate = Facts.electorate(snapshot);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
+    FailoverWarmUp.runDetection(snapshot, supervisorContext.watches(), supervisorContext.time());
+    Optional<PreFailoverTopology> electorate = DecisionFacts.electorate(snapshot);
     if (electorate.isPresent()) {
-      Rehearsal.of(electorate.get(), means.together(), means.time());
+      FailoverWarmUp.run(electorate.get(), supervisorContext.together(), supervisorContext.time());
       Node target = electorate.get().standbys().stream().findFirst().orElse(null);
       if (target != null) {
-        Rehearsal.of(electorate.get(), target, means.together(), means.time());
+        FailoverWarmUp.run(electorate.get(), target, supervisorContext.together(), supervisorContext.time());
       }
     }
   }
@@ -376,9 +376,9 @@ public final class ClusterSupervisor {
   @FunctionalInterface
   public interface DecisionListener {
     /** Ignores all decisions. */
-    DecisionListener UNHEARD = (snapshot, decision) -> {};
+    DecisionListener NONE = (snapshot, decision) -> {};
 
     /** Called by the supervisor thread; must not block. */
-    void decided(Snapshot snapshot, Decision decision);
+    void decided(DecisionSnapshot snapshot, Decision decision);
   }
 }

@@ -2,17 +2,17 @@ package org.failoverdashboard.core.supervise;
 
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.domain.Facts;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.ReadinessRules;
-import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverEnd;
-import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.plan.Servers;
-import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -22,58 +22,58 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
  */
 final class FailoverStarter {
   private final ClusterId cluster;
-  private final Means means;
+  private final SupervisorContext supervisorContext;
   private final SupervisedCluster state;
-  private final Preflight preflight;
-  private final Corrections corrections;
+  private final PreflightChecks preflightChecks;
+  private final PrimaryReconciler primaryReconciler;
 
   FailoverStarter(
       ClusterId cluster,
-      Means means,
+      SupervisorContext supervisorContext,
       SupervisedCluster state,
-      Preflight preflight,
-      Corrections corrections) {
+      PreflightChecks preflightChecks,
+      PrimaryReconciler primaryReconciler) {
     this.cluster = cluster;
-    this.means = means;
+    this.supervisorContext = supervisorContext;
     this.state = state;
-    this.preflight = preflight;
-    this.corrections = corrections;
+    this.preflightChecks = preflightChecks;
+    this.primaryReconciler = primaryReconciler;
   }
 
   /** Returns the decision, or a refusal if another manager controls the servers. */
   Decision permitted(Decision decision, ClusterObserved seen) throws InterruptedException {
-    if (!decision.outcome().touchesServers()) {
+    if (!decision.outcome().changesServers()) {
       return decision;
     }
-    Decision permitted = ReadinessRules.permitted(decision, preflight.before(seen));
+    Decision permitted = ReadinessRules.permitted(decision, preflightChecks.recent(seen));
     boolean others =
-        permitted.outcome() == Outcome.RELEASE
-            && !preflight.heldHere(cluster)
-            && !corrections.undone(cluster);
+        permitted.outcome() == DecisionOutcome.RELEASE
+            && !preflightChecks.isOwnedHere(cluster)
+            && !primaryReconciler.wasRolledBack(cluster);
     return others ? ReadinessRules.quiescedElsewhere(permitted) : permitted;
   }
 
   /** Claims the failover with this id and executes it. */
-  void start(UUID id, Snapshot snapshot, Decision decision, long token)
+  void start(UUID id, DecisionSnapshot snapshot, Decision decision, long token)
       throws InterruptedException {
-    Electorate electorate = Facts.electorate(snapshot).orElseThrow();
+    PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElseThrow();
     // Query the standbys while the incident is being recorded.
-    Together.Pending<Servers.Upstream> upstreams =
-        Failover.ask(electorate, means.servers(), means.together());
+    ParallelExecutor.Pending<NodeOperations.Upstream> upstreams =
+        Failover.prefetchUpstreams(preFailoverTopology, supervisorContext.servers(), supervisorContext.together());
     OpenIncident open = state.confirmed(snapshot, decision);
     try {
-      Claim claim = means.records().claim(id, open.id(), electorate, decision, token);
-      state.at(claim);
-      FailoverEnd end = state.failover(claim, open).begin(upstreams);
+      FailoverClaim claim = supervisorContext.records().claim(id, open.id(), preFailoverTopology, decision, token);
+      state.takeClaim(claim);
+      FailoverResult end = state.failover(claim, open).begin(upstreams);
       state.ended(open, end);
-      if (end instanceof FailoverEnd.Abandoned(String rule, _) && rule.equals(Failover.MANAGED)) {
-        preflight.forget(cluster);
+      if (end instanceof FailoverResult.Abandoned(String rule, _) && rule.equals(Failover.MANAGED)) {
+        preflightChecks.invalidate(cluster);
       }
-    } catch (LedgerException notClaimed) {
+    } catch (FailoverLogException notClaimed) {
       upstreams.cancel();
       state.retry().backOff();
       state.blocked(open, "no-claim", notClaimed.reason());
-      state.keep(open);
+      state.store(open);
     }
   }
 }

@@ -9,21 +9,21 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverEnd;
-import org.failoverdashboard.core.plan.FailoverReport;
-import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverListener;
+import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.Switchover;
-import org.failoverdashboard.core.plan.SwitchoverReport;
+import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.supervise.SupervisorState.Trigger;
-import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.DecisionPayload;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
-import org.failoverdashboard.core.supervise.incidents.ToldIncident;
-import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -42,28 +42,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SupervisedCluster {
   /** A shorter suspicion is not recorded as an incident. */
-  private static final Duration TELL_AFTER = Duration.ofMillis(250);
+  private static final Duration RECORD_AFTER = Duration.ofMillis(250);
 
   /** Twice the default {@code wal_retrieve_retry_interval}. */
   private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
 
   private final ClusterId cluster;
-  private final Means means;
-  private final Situation situation;
-  private final ClusterCounsel counsel;
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
+  private final ClusterFailoverAdvisor counsel;
   private final RetryTimer retry;
 
   /** The open incident, recorded or not yet; null if there is none. */
   private @Nullable OpenIncident incident;
 
   /** An incident of a previous leader instance, waiting to be taken over. */
-  private final AtomicReference<@Nullable ToldIncident> inherited = new AtomicReference<>();
+  private final AtomicReference<@Nullable RecordedIncident> inherited = new AtomicReference<>();
 
   /**
    * A local incident that was displaced by the incident of a resumed failover. The control database
    * keeps one open incident per cluster, so other instances may not know this one.
    */
-  private @Nullable ToldIncident aside;
+  private @Nullable RecordedIncident aside;
 
   /** The last incident closed here. A stale read of the control database may still offer it. */
   private @Nullable UUID ended;
@@ -80,12 +80,12 @@ public final class SupervisedCluster {
 
   private @Nullable Undoing undoing;
 
-  SupervisedCluster(ClusterId cluster, Means means, Situation situation) {
+  SupervisedCluster(ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
     this.cluster = cluster;
-    this.means = means;
-    this.situation = situation;
-    this.counsel = new ClusterCounsel(cluster, means, situation);
-    this.retry = new RetryTimer(means.time());
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
+    this.counsel = new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
+    this.retry = new RetryTimer(supervisorContext.time());
   }
 
   RetryTimer retry() {
@@ -99,12 +99,12 @@ public final class SupervisedCluster {
   // ---- incidents
 
   /** The incident's id; null when there is none. */
-  @Nullable UUID current() {
+  @Nullable UUID incidentId() {
     return incident == null ? null : incident.id();
   }
 
   /** Updates the incident after a decision that takes no action. */
-  void watching(Snapshot snapshot, Decision decision) {
+  void updateIncident(DecisionSnapshot snapshot, Decision decision) {
     switch (snapshot.diagnosis().kind()) {
       case HEALTHY, DEGRADED, FOLLOWING -> recovered(snapshot);
       case COMMITS_STALLED, WRITES_STALLED -> {
@@ -123,7 +123,7 @@ public final class SupervisedCluster {
         if (hasReasonToReplace(snapshot) && !acting && isLostForLong(snapshot)) {
           refused(snapshot, decision);
         } else {
-          tellIfItLasts(snapshot);
+          recordIfLasting(snapshot);
         }
       }
       case UNKNOWN -> {}
@@ -131,7 +131,7 @@ public final class SupervisedCluster {
   }
 
   /** Returns whether the silence limit has passed. Until then a failover may be about to start. */
-  private static boolean isLostForLong(Snapshot snapshot) {
+  private static boolean isLostForLong(DecisionSnapshot snapshot) {
     ClusterObservations seen = snapshot.observations();
     long limit = seen.cluster().policy().silenceLimit().toNanos();
     return seen.primary().stream()
@@ -140,16 +140,16 @@ public final class SupervisedCluster {
   }
 
   /** Closes the incident: the primary accepts writes, or the cluster needs no primary. */
-  void recovered(Snapshot snapshot) {
+  void recovered(DecisionSnapshot snapshot) {
     OpenIncident open = incident;
     incident = null;
     transition(Trigger.RECOVER);
-    if (open != null && open.told() && (means.leadership().leading() || open.endsHere())) {
+    if (open != null && open.recorded() && (supervisorContext.leadership().leading() || open.closesLocally())) {
       String reason =
           snapshot.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
               ? snapshot.diagnosis().evidence()
               : "the primary accepts writes again";
-      open.phase(IncidentPhase.RECOVERED, means.observer(), reason, Map.of());
+      open.phase(IncidentPhase.RECOVERED, supervisorContext.observer(), reason, Map.of());
       end(open);
     }
   }
@@ -158,21 +158,21 @@ public final class SupervisedCluster {
    * Records that a required action is blocked. While the control database is unavailable there is
    * no leader instance, so each instance opens and closes its own incident.
    */
-  void refused(Snapshot snapshot, Decision decision) {
-    if (!tellIfItLasts(snapshot)) {
+  void refused(DecisionSnapshot snapshot, Decision decision) {
+    if (!recordIfLasting(snapshot)) {
       return;
     }
     OpenIncident open = open(snapshot);
-    boolean leading = means.leadership().leading();
+    boolean leading = supervisorContext.leadership().leading();
     if (!leading && snapshot.circumstances().controlDatabaseUp()) {
-      keepOwn(open);
+      storeIfLocal(open);
       return;
     }
     if (!leading) {
-      open.endHere();
+      open.markLocal();
     }
     open.suspected(snapshot.diagnosis());
-    Decision lasting = RuleTable.lasting(snapshot, decision);
+    Decision lasting = RuleTable.afterTimedGuards(snapshot, decision);
     Optional<Duration> delay = RuleTable.failsOverIn(snapshot, lasting);
     open.blocked(lasting, delay);
     waitsUntilNanos = snapshot.nowNanos() + delay.orElse(Duration.ZERO).toNanos();
@@ -186,7 +186,7 @@ public final class SupervisedCluster {
   }
 
   /** A primary that restarts during the wait needs no operator: the wait exists for that case. */
-  private boolean hasReasonToReplace(Snapshot snapshot) {
+  private boolean hasReasonToReplace(DecisionSnapshot snapshot) {
     return switch (state) {
       case BLOCKED -> true;
       case WAITING -> snapshot.nowNanos() - waitsUntilNanos >= 0 || !isRestarting(snapshot);
@@ -194,13 +194,13 @@ public final class SupervisedCluster {
     };
   }
 
-  private static boolean isRestarting(Snapshot snapshot) {
+  private static boolean isRestarting(DecisionSnapshot snapshot) {
     Diagnosis.Kind kind = snapshot.diagnosis().kind();
-    return kind.lost() || kind == Diagnosis.Kind.PRIMARY_REJECTING;
+    return kind.primaryLost() || kind == Diagnosis.Kind.PRIMARY_REJECTING;
   }
 
   /** After a failover or a restart, commits wait until a synchronous standby has reconnected. */
-  private boolean expectsStall(Snapshot snapshot) {
+  private boolean expectsStall(DecisionSnapshot snapshot) {
     return switch (state) {
       case AWAITING_STANDBY -> true;
       case WAITING ->
@@ -210,26 +210,26 @@ public final class SupervisedCluster {
     };
   }
 
-  private boolean tellIfItLasts(Snapshot snapshot) {
+  private boolean recordIfLasting(DecisionSnapshot snapshot) {
     OpenIncident open = open(snapshot);
     lastUnusableNanos = snapshot.nowNanos();
-    boolean lasts = open.lasts(TELL_AFTER);
-    if (lasts && means.leadership().leading()) {
+    boolean lasts = open.lasts(RECORD_AFTER);
+    if (lasts && supervisorContext.leadership().leading()) {
       open.suspected(snapshot.diagnosis());
-      keep(open);
+      store(open);
     }
     return lasts;
   }
 
   /** A failover is about to begin. */
-  public OpenIncident confirmed(Snapshot snapshot, Decision decision) {
+  public OpenIncident confirmed(DecisionSnapshot snapshot, Decision decision) {
     OpenIncident open = open(snapshot);
     open.suspected(snapshot.diagnosis());
     open.confirmed(decision, snapshot.diagnosis().evidence());
     return open;
   }
 
-  private OpenIncident open(Snapshot snapshot) {
+  private OpenIncident open(DecisionSnapshot snapshot) {
     transition(Trigger.SUSPECT);
     OpenIncident open = incident;
     if (open == null) {
@@ -237,13 +237,13 @@ public final class SupervisedCluster {
       OptionalLong since = primary == null ? OptionalLong.empty() : since(primary);
       open =
           new OpenIncident(
-              means.emitter().newId(),
+              supervisorContext.emitter().newId(),
               snapshot.observations().cluster().name(),
               primary == null ? "" : primary.node().name(),
               primary == null ? "" : primary.node().region(),
               OptionalLong.of(since.orElse(snapshot.nowNanos())),
-              means.observer(),
-              means.emitter());
+              supervisorContext.observer(),
+              supervisorContext.emitter());
       incident = open;
     }
     return open;
@@ -258,11 +258,11 @@ public final class SupervisedCluster {
   }
 
   /** Returns the incident of a resumed failover. Its first events are already recorded. */
-  OpenIncident carriedOn(Claim claim) {
-    return carriedOn(claim.incident(), claim.electorate().oldPrimaryName());
+  OpenIncident resumeIncident(FailoverClaim claim) {
+    return resumeIncident(claim.incident(), claim.electorate().oldPrimaryName());
   }
 
-  public OpenIncident carriedOn(UUID id, String primary) {
+  public OpenIncident resumeIncident(UUID id, String primary) {
     OpenIncident open = incident;
     if (open == null || !open.id().equals(id)) {
       open = resumed(id, primary, OptionalLong.empty());
@@ -275,29 +275,29 @@ public final class SupervisedCluster {
    */
   private OpenIncident resumed(UUID id, String primary, OptionalLong sinceNanos) {
     if (incident != null) {
-      keepOwn(incident);
-      if (incident.told() && !incident.id().equals(id)) {
-        aside = new ToldIncident(incident.id(), cluster, incident.primary());
+      storeIfLocal(incident);
+      if (incident.recorded() && !incident.id().equals(id)) {
+        aside = new RecordedIncident(incident.id(), cluster, incident.primary());
       }
     }
     OpenIncident open =
-        new OpenIncident(id, name(), primary, "", sinceNanos, means.observer(), means.emitter());
-    open.carriedOn();
+        new OpenIncident(id, name(), primary, "", sinceNanos, supervisorContext.observer(), supervisorContext.emitter());
+    open.markResumed();
     incident = open;
     return open;
   }
 
   /** Opens the incident of a requested switchover. */
-  public OpenIncident ordered(PlacedOrder ordered, Decision decision, Claim claim) {
-    return ordered(ordered, decision, claim.incident(), claim.electorate().cluster());
+  public OpenIncident openRequestedIncident(PendingOperation ordered, Decision decision, FailoverClaim claim) {
+    return openRequestedIncident(ordered, decision, claim.incident(), claim.electorate().cluster());
   }
 
   /**
    * @param of the cluster as it was decided on
    */
-  public OpenIncident ordered(PlacedOrder ordered, Decision decision, UUID id, Cluster of) {
+  public OpenIncident openRequestedIncident(PendingOperation ordered, Decision decision, UUID id, Cluster of) {
     String primary = Optional.ofNullable(of.primary()).flatMap(of::node).map(Node::name).orElse("");
-    OptionalLong now = OptionalLong.of(means.time().nanoTime());
+    OptionalLong now = OptionalLong.of(supervisorContext.time().nanoTime());
     OpenIncident open = resumed(id, primary, now);
     Map<String, Object> payload = DecisionPayload.of(decision);
     payload.put("kind", ordered.kind().name());
@@ -317,12 +317,12 @@ public final class SupervisedCluster {
   }
 
   public Optional<ClusterObserved> observed() {
-    return means.watches().cluster(cluster);
+    return supervisorContext.watches().cluster(cluster);
   }
 
   /** Records that a requested operation was refused. */
-  public void refused(PlacedOrder ordered, Decision decision) {
-    means
+  public void refused(PendingOperation ordered, Decision decision) {
+    supervisorContext
         .emitter()
         .write(
             name(),
@@ -348,24 +348,24 @@ public final class SupervisedCluster {
   }
 
   /** Stores the incident as open, so that any later leader instance can close it. */
-  public void keep(OpenIncident open) {
-    if (open.kept()) {
+  public void store(OpenIncident open) {
+    if (open.stored()) {
       return;
     }
     try {
-      means.records().opened(new ToldIncident(open.id(), cluster, open.primary()));
-      open.keep(true);
-    } catch (LedgerException error) {
-      means.errors().failed("store the open incident", error);
+      supervisorContext.records().openIncident(new RecordedIncident(open.id(), cluster, open.primary()));
+      open.setStored(true);
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("store the open incident", error);
       // The next update of the incident retries.
-      open.endHere();
+      open.markLocal();
     }
   }
 
   /** Stores an incident that only this instance knows, in case this instance cannot close it. */
-  private void keepOwn(OpenIncident open) {
-    if (open.endsHere()) {
-      keep(open);
+  private void storeIfLocal(OpenIncident open) {
+    if (open.closesLocally()) {
+      store(open);
     }
   }
 
@@ -374,22 +374,22 @@ public final class SupervisedCluster {
     if (aside != null && aside.id().equals(ended)) {
       aside = null;
     }
-    if (open.kept()) {
-      forget(new ToldIncident(open.id(), cluster, open.primary()));
+    if (open.stored()) {
+      forget(new RecordedIncident(open.id(), cluster, open.primary()));
     }
   }
 
-  private void forget(ToldIncident over) {
+  private void forget(RecordedIncident over) {
     try {
-      means.records().ended(over.id());
-    } catch (LedgerException error) {
-      means.errors().failed("close the incident", error);
+      supervisorContext.records().closeIncident(over.id());
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("close the incident", error);
       inherited.set(over);
     }
   }
 
   /** Queues a stored open incident. Any thread may call this. */
-  void offer(ToldIncident recorded) {
+  void offer(RecordedIncident recorded) {
     inherited.set(recorded);
   }
 
@@ -398,7 +398,7 @@ public final class SupervisedCluster {
    * queued incident may be stale, because the control database is also read during a failover.
    */
   void inherit() {
-    ToldIncident recorded = inherited.getAndSet(null);
+    RecordedIncident recorded = inherited.getAndSet(null);
     if (recorded == null && incident == null) {
       recorded = aside;
       aside = null;
@@ -407,10 +407,10 @@ public final class SupervisedCluster {
       forget(recorded);
       return;
     }
-    boolean free = incident == null || !incident.told();
-    if (recorded != null && free && means.leadership().leading()) {
+    boolean free = incident == null || !incident.recorded();
+    if (recorded != null && free && supervisorContext.leadership().leading()) {
       OpenIncident open = resumed(recorded.id(), recorded.primary(), OptionalLong.empty());
-      open.keep(true);
+      open.setStored(true);
     }
   }
 
@@ -426,7 +426,7 @@ public final class SupervisedCluster {
   }
 
   /** Returns whether this supervisor holds the claim. Any thread may call this. */
-  boolean isAt(Claim claim) {
+  boolean holdsClaim(FailoverClaim claim) {
     Acting own = actingOn.get();
     return own != null && own.failover().equals(claim.id());
   }
@@ -436,7 +436,7 @@ public final class SupervisedCluster {
    * after its end cannot be stale: the control database lost the end, and accepts no new claim
    * until the failover is resumed and ended again.
    */
-  void recordedAsRunning(Claim claim) {
+  void recordedAsRunning(FailoverClaim claim) {
     UUID id = claim.id();
     actingOn.updateAndGet(own ->
         own == null || !own.failover().equals(id)
@@ -449,14 +449,14 @@ public final class SupervisedCluster {
   }
 
   /** Takes the claim, so that it is not queued for resumption. */
-  public void at(Claim claim) {
+  public void takeClaim(FailoverClaim claim) {
     actingOn.set(new Acting(claim.id(), Stage.UNDER_WAY));
-    situation.failoverBegan(cluster);
+    snapshotFactory.failoverBegan(cluster);
     transition(Trigger.START);
   }
 
   /** Releases the claim, so that the failover can be resumed. */
-  void leave() {
+  void releaseClaim() {
     actingOn.set(null);
     if (state == SupervisorState.ACTING) {
       transition(incident != null && incident.isBlocked() ? Trigger.BLOCK : Trigger.SUSPECT);
@@ -468,26 +468,26 @@ public final class SupervisedCluster {
   }
 
   @FunctionalInterface
-  interface Course {
-    FailoverEnd of(Failover failover) throws InterruptedException;
+  interface FailoverAction {
+    FailoverResult of(Failover failover) throws InterruptedException;
   }
 
   /** Creates the failover for a claim. Pass its result to {@link #ended}. */
-  Failover failover(Claim claim, OpenIncident open) {
-    FailoverReport report = open.report(claim.electorate().cluster().name(), claim.term());
-    return means.failover(spared(claim), report, counsel);
+  Failover failover(FailoverClaim claim, OpenIncident open) {
+    FailoverListener report = open.report(claim.electorate().cluster().name(), claim.term());
+    return supervisorContext.failover(withExclusions(claim), report, counsel);
   }
 
-  void carryOut(Claim claim, OpenIncident open, Course course) throws InterruptedException {
-    ended(open, course.of(failover(claim, open)));
+  void execute(FailoverClaim claim, OpenIncident open, FailoverAction failoverAction) throws InterruptedException {
+    ended(open, failoverAction.of(failover(claim, open)));
   }
 
   @FunctionalInterface
-  public interface SwitchoverCourse {
-    FailoverEnd of(Switchover switchover) throws InterruptedException;
+  public interface SwitchoverAction {
+    FailoverResult of(Switchover switchover) throws InterruptedException;
   }
 
-  public void switchOver(Claim claim, OpenIncident open, SwitchoverCourse course)
+  public void switchOver(FailoverClaim claim, OpenIncident open, SwitchoverAction course)
       throws InterruptedException {
     Cluster of = claim.electorate().cluster();
     // If the target was removed from the inventory, the switchover is rolled back.
@@ -495,16 +495,16 @@ public final class SupervisedCluster {
         of.node(Objects.requireNonNull(claim.target()))
             .or(() -> of.node(claim.electorate().oldPrimary()))
             .orElseThrow();
-    SwitchoverReport report = open.report(of.name(), claim.term());
-    switch (course.of(means.switchover(spared(claim), target, report, counsel))) {
-      case FailoverEnd.Completed _, FailoverEnd.Abandoned _ -> {
+    SwitchoverListener report = open.report(of.name(), claim.term());
+    switch (course.of(supervisorContext.switchover(withExclusions(claim), target, report, counsel))) {
+      case FailoverResult.Completed _, FailoverResult.Abandoned _ -> {
         endRecorded();
         // A planned switchover starts no cool-down.
-        situation.failoverAbandoned(cluster);
+        snapshotFactory.failoverAbandoned(cluster);
         completed();
       }
-      case FailoverEnd.Suspended suspended -> {
-        leave();
+      case FailoverResult.Suspended suspended -> {
+        releaseClaim();
         undoing = suspended.undoing() == null ? undoing : new Undoing(claim, suspended.undoing());
         retry.backOff();
         blocked(open, "suspended", suspended.reason());
@@ -513,10 +513,10 @@ public final class SupervisedCluster {
   }
 
   /** A switchover that this instance started to roll back, and why. */
-  private record Undoing(Claim switchover, String reason) {}
+  private record Undoing(FailoverClaim switchover, String reason) {}
 
   /** Returns the rollback reason, or null if this instance started no rollback. */
-  @Nullable String undoing(Claim claim) {
+  @Nullable String rollback(FailoverClaim claim) {
     Undoing own = undoing;
     return own != null && own.switchover().id().equals(claim.id()) ? own.reason() : null;
   }
@@ -525,28 +525,28 @@ public final class SupervisedCluster {
    * Excludes nodes that a rejoin command may replace at any moment, and regions that were closed
    * after the failover was recorded.
    */
-  private Claim spared(Claim claim) {
-    return claim.sparing(situation.beingReplaced(cluster)).closing(situation.closed());
+  private FailoverClaim withExclusions(FailoverClaim claim) {
+    return claim.withMaintenance(snapshotFactory.beingReplaced(cluster)).withClosedRegions(snapshotFactory.closed());
   }
 
   /** Handles a completed, abandoned or suspended failover. */
-  void ended(OpenIncident open, FailoverEnd end) {
+  void ended(OpenIncident open, FailoverResult end) {
     switch (end) {
-      case FailoverEnd.Completed _ -> {
+      case FailoverResult.Completed _ -> {
         endRecorded();
-        situation.failoverCompleted(cluster);
+        snapshotFactory.failoverCompleted(cluster);
         retry.reset();
         completed();
       }
-      case FailoverEnd.Abandoned abandoned -> {
+      case FailoverResult.Abandoned abandoned -> {
         endRecorded();
-        situation.failoverAbandoned(cluster);
+        snapshotFactory.failoverAbandoned(cluster);
         retry.backOffToMax();
         blocked(open, abandoned.rule(), abandoned.reason());
-        keep(open);
+        store(open);
       }
-      case FailoverEnd.Suspended suspended -> {
-        leave();
+      case FailoverResult.Suspended suspended -> {
+        releaseClaim();
         retry.backOff();
         blocked(open, "suspended", suspended.reason());
       }

@@ -5,8 +5,8 @@ import static org.failoverdashboard.monitoring.api.observations.FailureKind.Mean
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
-import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -36,22 +36,22 @@ final class WitnessPoller {
   /** Up to this many suspected clusters share the polling rate of one. */
   private static final long MAX_SHARING = 50;
 
-  private final Means means;
-  private final Situation situation;
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
   private @Nullable Failure failure;
   private long failureSeenNanos;
   private long nextRoundNanos;
   private long slowRounds;
 
-  WitnessPoller(Means means, Situation situation) {
-    this.means = means;
-    this.situation = situation;
+  WitnessPoller(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
   }
 
   /** Probes the witnesses if a round is due. Any delay comes first, so results are used at once. */
-  Next poll(ClusterObserved observed) throws InterruptedException {
+  NextEvaluation poll(ClusterObserved observed) throws InterruptedException {
     ClusterObservations seen = observed.observations();
-    Time time = means.time();
+    Time time = supervisorContext.time();
     long now = time.nanoTime();
     Failure current = Failure.of(seen);
     if (!current.equals(failure)) {
@@ -63,7 +63,7 @@ final class WitnessPoller {
     if (nextRoundNanos - now > 0) {
       if (!fast) {
         // Do not sleep: this thread must stay free for new observations and requests.
-        return Next.WHEN_WOKEN;
+        return NextEvaluation.WHEN_WOKEN;
       }
       if (slowRounds == 0) {
         time.sleep(Duration.ofNanos(nextRoundNanos - now));
@@ -74,16 +74,16 @@ final class WitnessPoller {
             .filter(node -> node.current().isPresent())
             .map(NodeObservations::node)
             .toList();
-    means.watches().look(seen.cluster().id(), witnesses, PROBE_TIMEOUT);
+    supervisorContext.watches().probeNow(seen.cluster().id(), witnesses, PROBE_TIMEOUT);
     slowRounds = fast ? 0 : slowRounds + 1;
     Backoff backoff = new Backoff(BEFORE_LIMIT, seen.cluster().policy().probeInterval());
     now = time.nanoTime();
     nextRoundNanos = now + (fast ? fastDelay(current, now) : backoff.delay(slowRounds).toNanos());
-    return Next.AT_ONCE;
+    return NextEvaluation.AT_ONCE;
   }
 
   private long fastDelay(Failure current, long now) {
-    long shared = MIN_DELAY.toNanos() * Math.clamp(situation.suspected(), 1, MAX_SHARING);
+    long shared = MIN_DELAY.toNanos() * Math.clamp(snapshotFactory.suspected(), 1, MAX_SHARING);
     return Math.max(shared, Math.min(current.untilLimit(now), BEFORE_LIMIT.toNanos()));
   }
 

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the primary is not moved into a region that is being evacuated. */
 class ClosedRegionTest {
-  private final Snapshot healthy = TestCluster.healthy().snapshot();
-  private final Snapshot closed = healthy.closing(Set.of("region-alpha", "region-beta"));
+  private final DecisionSnapshot healthy = TestCluster.healthy().snapshot();
+  private final DecisionSnapshot closed = healthy.withClosedRegions(Set.of("region-alpha", "region-beta"));
 
   @Test
   void switchoverAndFailoverSkipClosedRegions() {
@@ -22,9 +22,9 @@ class ClosedRegionTest {
     Decision lost = closed.ifPrimaryDied().decide();
 
     assertThat(planned.subject()).isEqualTo(TestCluster.healthy().node("gamma").id());
-    assertThat(lost.first().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(lost.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
     assertThat(lost.candidates())
-        .extracting(Candidate::blockedBy)
+        .extracting(PromotionCandidate::blockedBy)
         .containsExactly(
             null,
             "is in region-beta, which is closed: select it as the target, or fail back to the region");
@@ -33,10 +33,10 @@ class ClosedRegionTest {
   /** It may be the only standby left. */
   @Test
   void failoverAcceptsExplicitTargetInClosedRegion() {
-    Snapshot ordered =
-        TestCluster.dead().orderedFor("beta").snapshot().closing(Set.of("region-beta"));
+    DecisionSnapshot ordered =
+        TestCluster.dead().orderedFor("beta").snapshot().withClosedRegions(Set.of("region-beta"));
 
-    assertThat(ordered.decide().first().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(ordered.decide().bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   /** Only a failover accepts an explicit target in a closed region. */
@@ -45,59 +45,59 @@ class ClosedRegionTest {
     Decision named =
         SwitchoverRules.decide(closed, TestCluster.healthy().node("beta").id(), Readiness.CLEAR);
 
-    assertThat(named.outcome()).isEqualTo(Outcome.REFUSE);
+    assertThat(named.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(named.reason())
         .isEqualTo("beta is in region region-beta, which is closed; fail back the region first");
   }
 
   @Test
   void switchoverLeavesClosedRegionButFailoverMayStay() {
-    Snapshot two =
+    DecisionSnapshot two =
         new TestCluster()
             .writes("alpha", 1000)
             .streams("beta", 1000)
             .streams("gamma", 999)
             .region("beta", "region-alpha")
             .snapshot()
-            .closing(Set.of("region-alpha"));
+            .withClosedRegions(Set.of("region-alpha"));
 
     assertThat(SwitchoverRules.decide(two, null, Readiness.CLEAR).subject())
         .isEqualTo(TestCluster.healthy().node("gamma").id());
-    assertThat(two.ifPrimaryDied().decide().first().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(two.ifPrimaryDied().decide().bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   @Test
   void openRegionWinsAmongEqualCandidates() {
-    Snapshot two =
+    DecisionSnapshot two =
         TestCluster.healthy()
             .region("beta", "region-alpha")
             .regionOrder("region-alpha")
             .snapshot()
-            .closing(Set.of("region-alpha"));
+            .withClosedRegions(Set.of("region-alpha"));
 
     Decision lost = two.ifPrimaryDied().decide();
 
-    assertThat(lost.first().orElseThrow().node().name()).isEqualTo("gamma");
-    assertThat(lost.whyFirst(two.observations().cluster().policy()))
+    assertThat(lost.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(lost.rankingReason(two.observations().cluster().policy()))
         .isEqualTo("It holds as much as beta, and region-alpha is closed.");
   }
 
   @Test
   void standbyKeepsUpOnlyWithinLagLimit() {
-    long most = SwitchoverTargets.MOST_LAG;
-    Snapshot lagging =
+    long most = SwitchoverTargets.MAX_LAG_BYTES;
+    DecisionSnapshot lagging =
         new TestCluster()
             .writes("alpha", 1000 + most)
             .streams("beta", 1000)
             .streams("gamma", 999)
             .snapshot();
 
-    assertThat(SwitchoverTargets.keepsUp(lagging, TestCluster.healthy().node("beta").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(lagging, TestCluster.healthy().node("beta").id()))
         .isTrue();
-    assertThat(SwitchoverTargets.keepsUp(lagging, TestCluster.healthy().node("gamma").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(lagging, TestCluster.healthy().node("gamma").id()))
         .isFalse();
     assertThat(
-            SwitchoverTargets.keepsUp(
+            SwitchoverTargets.isCaughtUp(
                 TestCluster.dead().snapshot(), TestCluster.healthy().node("beta").id()))
         .isFalse();
   }
@@ -105,16 +105,16 @@ class ClosedRegionTest {
   /** All servers of a region start at once, and one is later than the other. */
   @Test
   void targetIsNotReadyWhileItsSynchronousStandbyIsStarting() {
-    Snapshot starting = TestCluster.healthy().receivesNothing("gamma", 1000).snapshot();
+    DecisionSnapshot starting = TestCluster.healthy().receivesNothing("gamma", 1000).snapshot();
 
-    assertThat(SwitchoverTargets.keepsUp(healthy, TestCluster.healthy().node("beta").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(healthy, TestCluster.healthy().node("beta").id()))
         .isTrue();
-    assertThat(SwitchoverTargets.keepsUp(starting, TestCluster.healthy().node("beta").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(starting, TestCluster.healthy().node("beta").id()))
         .isFalse();
 
-    Snapshot ofTwo =
+    DecisionSnapshot ofTwo =
         new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000).snapshot();
-    assertThat(SwitchoverTargets.keepsUp(ofTwo, TestCluster.healthy().node("beta").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(ofTwo, TestCluster.healthy().node("beta").id()))
         .as("there is no other standby to wait for")
         .isTrue();
   }
@@ -122,16 +122,16 @@ class ClosedRegionTest {
   /** A switchover detaches its upstream first, so it must stream from the primary directly. */
   @Test
   void cascadingStandbyIsNotReadyForSwitchover() {
-    Snapshot cascading = TestCluster.healthy().streams("gamma", 1000, 1, "beta").snapshot();
+    DecisionSnapshot cascading = TestCluster.healthy().streams("gamma", 1000, 1, "beta").snapshot();
 
-    assertThat(SwitchoverTargets.keepsUp(cascading, TestCluster.healthy().node("beta").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(cascading, TestCluster.healthy().node("beta").id()))
         .isTrue();
-    assertThat(SwitchoverTargets.keepsUp(cascading, TestCluster.healthy().node("gamma").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(cascading, TestCluster.healthy().node("gamma").id()))
         .isFalse();
   }
 
   @Test
   void reopeningRegionsRestoresObservations() {
-    assertThat(closed.closing(Set.of()).observations()).isEqualTo(healthy.observations());
+    assertThat(closed.withClosedRegions(Set.of()).observations()).isEqualTo(healthy.observations());
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
@@ -49,7 +49,7 @@ class ClusterSwitchoverRulesTest {
   }
 
   private static Stream<Case> cases() {
-    PatroniCluster silent = PatroniCluster.silent("timed out");
+    PatroniCluster silent = PatroniCluster.unresponsive("timed out");
     return Stream.of(
         with(MAIN, STANDBY, null),
         with(silent, STANDBY, "timed out"),
@@ -63,7 +63,7 @@ class ClusterSwitchoverRulesTest {
             west().streams("delta", 1000),
             "does not accept writes"),
         new Case(
-            TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MOST_LAG),
+            TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MAX_LAG_BYTES),
             MAIN,
             west().streams("delta", 1000),
             STANDBY,
@@ -91,7 +91,7 @@ class ClusterSwitchoverRulesTest {
             new Side(it.standby().observations(), it.standbySays()));
 
     assertThat(decision.outcome())
-        .isEqualTo(it.says() == null ? Outcome.SWITCH_OVER : Outcome.REFUSE);
+        .isEqualTo(it.says() == null ? DecisionOutcome.SWITCH_OVER : DecisionOutcome.REFUSE);
     assertThat(decision.reason()).contains(it.says() == null ? "becomes the main" : it.says());
   }
 
@@ -108,7 +108,7 @@ class ClusterSwitchoverRulesTest {
     TestCluster standby = west().streams("delta", position, timeline, from);
 
     assertThat(
-            ClusterSwitchoverRules.received(
+            ClusterSwitchoverRules.hasAllWal(
                 main.observations(), main.node("alpha").id(), standby.observations()))
         .isEqualTo(received);
   }

@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Candidate;
-import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Storm;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 
 /** Tests the what-if decisions for the loss of a primary or a region. */
@@ -27,11 +27,11 @@ class ExplainTest {
   void primaryLossOffersBothStandbysAsCandidates() {
     Decision decision = cluster.snapshot().ifPrimaryDied().decide();
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.candidates())
         .extracting(it -> it.node().name())
         .containsExactly("beta", "gamma");
-    assertThat(decision.loss()).isEqualTo(new Loss.Unwaited(0, List.of()));
+    assertThat(decision.loss()).isEqualTo(new DataLoss.Unwaited(0, List.of()));
   }
 
   /** Role settings can be read, unlike a session's own settings. */
@@ -44,8 +44,8 @@ class ExplainTest {
     Decision decision =
         cluster.exempt("ROLE app").writes("alpha", 1300).snapshot().ifPrimaryDied().decide();
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
-    assertThat(decision.loss()).isEqualTo(new Loss.Unwaited(300, List.of("ROLE app")));
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
+    assertThat(decision.loss()).isEqualTo(new DataLoss.Unwaited(300, List.of("ROLE app")));
     assertThat(decision.reason())
         .contains(
             "no acknowledged commit is lost, except where synchronous commit is reduced"
@@ -64,14 +64,14 @@ class ExplainTest {
     Decision decision = cluster.snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.rule()).isEqualTo("vetoed");
-    assertThat(decision.vetoes()).extracting(Veto::guard).contains("automatic-failover-off");
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).contains("automatic-failover-off");
   }
 
   @Test
   void suggestsManualPromotionWhenControlDatabaseIsDown() {
     Decision decision = cluster.controlDatabaseDown().snapshot().ifPrimaryDied().decide();
 
-    assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly("control-database-down");
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("control-database-down");
     assertThat(decision.reason())
         .contains("if you promote a standby yourself, clients are routed to it");
   }
@@ -79,15 +79,15 @@ class ExplainTest {
   @Test
   void predictsFailoverAtEndOfCoolDown() {
     Duration ago = Duration.ofSeconds(46);
-    Snapshot died =
+    DecisionSnapshot died =
         cluster
             .circumstances(
-                c -> new Circumstances(true, true, false, c.sinceStart(), ago, null, c.order()))
+                c -> new DecisionContext(true, true, false, c.sinceStart(), ago, null, c.order()))
             .snapshot()
             .ifPrimaryDied();
-    Decision decision = ReadinessRules.promise(died, Readiness.CLEAR);
+    Decision decision = ReadinessRules.predict(died, Readiness.CLEAR);
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(RuleTable.failsOverIn(died, decision))
         .hasValueSatisfying(in -> assertThat(in.toSeconds()).isEqualTo(14));
   }
@@ -97,7 +97,7 @@ class ExplainTest {
     cluster.following();
 
     assertThat(cluster.snapshot().ifPrimaryDied().decide().vetoes())
-        .extracting(Veto::guard)
+        .extracting(GuardVeto::guard)
         .containsExactly("not-leading");
     assertThat(cluster.snapshot().ifLeading().ifPrimaryDied().decide().rule())
         .isEqualTo("primary-dead");
@@ -105,21 +105,21 @@ class ExplainTest {
 
   @Test
   void pauseAndMaintenanceVetoesIncludeUserAndReason() {
-    HandsOff said = new HandsOff(Actor.person("ann"), Instant.EPOCH, "new kernel");
+    Suspension said = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
     cluster.paused(said).maintenance("alpha", said).maintenance("beta", said);
 
     Decision decision = cluster.snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.vetoes())
-        .extracting(Veto::reason)
+        .extracting(GuardVeto::reason)
         .containsExactly(
             "the cluster is paused by an operator (ann: new kernel)",
             "the primary is in maintenance (ann: new kernel)");
     assertThat(decision.candidates())
-        .extracting(Candidate::blockedBy)
+        .extracting(PromotionCandidate::blockedBy)
         .contains("is in maintenance (ann: new kernel)");
     assertThat(SwitchoverRules.decide(cluster.snapshot(), null, Readiness.CLEAR).vetoes())
-        .extracting(Veto::reason)
+        .extracting(GuardVeto::reason)
         .contains(
             "the cluster is paused by an operator (ann: new kernel)",
             "the primary is in maintenance (ann: new kernel) and must not be changed");
@@ -127,22 +127,22 @@ class ExplainTest {
 
   @Test
   void trippedCircuitBreakerVetoesRegionLossFailover() {
-    Storm storm = new Storm(3, 9, Duration.ZERO, "across several regions");
+    MassFailure massFailure = new MassFailure(3, 9, Duration.ZERO, "across several regions");
 
-    Decision decision = cluster.snapshot().inStorm(storm).ifRegionLost("region-alpha").decide();
+    Decision decision = cluster.snapshot().withMassFailure(massFailure).ifRegionLost("region-alpha").decide();
 
     assertThat(decision.rule()).isEqualTo("vetoed");
     assertThat(decision.reason()).contains("3 of 9 clusters are failing at once");
-    assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly("storm-brake");
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("storm-brake");
   }
 
   @Test
   void losingPrimaryRegionCausesFailover() {
     Decision decision = cluster.snapshot().ifRegionLost("region-alpha").decide();
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.reason()).contains("assuming that region region-alpha fails now");
-    assertThat(decision.first().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   @Test
@@ -152,10 +152,10 @@ class ExplainTest {
     Decision decision = together.snapshot().ifRegionLost("region-alpha").decide();
 
     assertThat(decision.rule()).isEqualTo("loss-not-allowed");
-    assertThat(decision.first().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
     assertThat(decision.candidates())
         .filteredOn(it -> !it.eligible())
-        .extracting(Candidate::blockedBy)
+        .extracting(PromotionCandidate::blockedBy)
         .containsExactly("is not available as a standby of this cluster");
   }
 
@@ -184,7 +184,7 @@ class ExplainTest {
 
   @Test
   void losingAllSynchronousStandbysStallsCommits() {
-    Snapshot lost = inBeta("beta", "gamma").snapshot().ifRegionLost("region-beta");
+    DecisionSnapshot lost = inBeta("beta", "gamma").snapshot().ifRegionLost("region-beta");
     Decision decision = lost.decide();
 
     assertThat(decision.rule()).isEqualTo("commits-stalled");
@@ -192,9 +192,9 @@ class ExplainTest {
         .isEqualTo(
             "no write would be acknowledged without region region-beta: commits would"
                 + " wait for 1 synchronous standbys and have 0");
-    assertThat(Quorum.whyWritesWait(lost, decision)).contains(decision.reason());
+    assertThat(SynchronousQuorumCheck.whyWritesWait(lost, decision)).contains(decision.reason());
 
-    Snapshot alone =
+    DecisionSnapshot alone =
         new TestCluster()
             .synchronousCommit("local")
             .region("beta", "region-beta")
@@ -205,12 +205,12 @@ class ExplainTest {
             .snapshot()
             .ifRegionLost("region-beta");
     assertThat(alone.decide().rule()).isEqualTo("degraded");
-    assertThat(Quorum.whyWritesWait(alone, alone.decide())).isEmpty();
+    assertThat(SynchronousQuorumCheck.whyWritesWait(alone, alone.decide())).isEmpty();
   }
 
   @Test
   void remainingCascadingStandbyDoesNotConfirmCommits() {
-    Snapshot lost =
+    DecisionSnapshot lost =
         new TestCluster()
             .writes("alpha", 1000)
             .sends("alpha", 1, "beta", "quorum")
@@ -224,8 +224,8 @@ class ExplainTest {
 
   @Test
   void reportsTooFewSynchronousStandbysAfterPromotion() {
-    Snapshot lost = cluster.snapshot().ifRegionLost("region-alpha");
-    assertThat(Quorum.whyWritesWait(lost, lost.decide())).isEmpty();
+    DecisionSnapshot lost = cluster.snapshot().ifRegionLost("region-alpha");
+    assertThat(SynchronousQuorumCheck.whyWritesWait(lost, lost.decide())).isEmpty();
 
     TestCluster four =
         new TestCluster()
@@ -236,13 +236,13 @@ class ExplainTest {
             .streams("beta", 1000)
             .streams("gamma", 1000)
             .streams("delta", 1000);
-    Snapshot both = four.snapshot().ifRegionLost("region-alpha");
+    DecisionSnapshot both = four.snapshot().ifRegionLost("region-alpha");
     Decision decision = both.decide();
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
-    assertThat(Quorum.whyWritesWait(both, decision))
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
+    assertThat(SynchronousQuorumCheck.whyWritesWait(both, decision))
         .contains("commits would wait for 2 synchronous standbys and have 1");
-    assertThat(Quorum.whyPromotedWaits(both, four.node("gamma").id(), List.of(four.node("delta"))))
+    assertThat(SynchronousQuorumCheck.whyPromotedWaits(both, four.node("gamma").id(), List.of(four.node("delta"))))
         .as("the same, were all others switched off")
         .contains("would wait for 2 synchronous standbys and have 1");
   }
@@ -264,6 +264,6 @@ class ExplainTest {
     TestCluster dead = TestCluster.dead();
 
     assertThat(dead.snapshot().ifRegionLost("region-beta").decide().outcome())
-        .isEqualTo(Outcome.REFUSE);
+        .isEqualTo(DecisionOutcome.REFUSE);
   }
 }

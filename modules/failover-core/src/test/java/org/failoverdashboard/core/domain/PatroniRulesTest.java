@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ class PatroniRulesTest {
    * @param says part of the reason; null where Patroni is asked
    */
   private record Case(
-      Outcome wanted,
+      DecisionOutcome wanted,
       @Nullable String target,
       TestCluster cluster,
       PatroniCluster patroni,
@@ -52,7 +52,7 @@ class PatroniRulesTest {
 
   private static Case switchover(
       @Nullable String target, PatroniCluster patroni, @Nullable String says) {
-    return new Case(Outcome.SWITCH_OVER, target, TestCluster.healthy(), patroni, says);
+    return new Case(DecisionOutcome.SWITCH_OVER, target, TestCluster.healthy(), patroni, says);
   }
 
   private static Stream<Case> cases() {
@@ -64,11 +64,11 @@ class PatroniRulesTest {
         switchover("gamma", WELL, "has no member gamma; its members are: alpha, beta"),
         switchover("beta", patroni(true, ALPHA, BETA), null),
         switchover(null, patroni(true, ALPHA, BETA), "a switchover requires a target node"),
-        switchover("beta", PatroniCluster.silent("timed out"), "timed out"),
+        switchover("beta", PatroniCluster.unresponsive("timed out"), "timed out"),
         switchover("beta", patroni(false, BETA), "use a failover"),
         switchover("alpha", WELL, "alpha is already the Patroni leader"),
         switchover("gamma", AHEAD, "try again once beta is published"),
-        new Case(Outcome.FAIL_OVER, "gamma", TestCluster.dead(), AHEAD, "once beta is published"),
+        new Case(DecisionOutcome.FAIL_OVER, "gamma", TestCluster.dead(), AHEAD, "once beta is published"),
         switchover(
             "beta",
             patroni(false, ALPHA, member("beta", "replica", "start failed")),
@@ -77,10 +77,10 @@ class PatroniRulesTest {
             "beta",
             patroni(false, ALPHA, BETA, member("gamma", "sync_standby", "streaming")),
             "only to a synchronous standby: gamma"),
-        new Case(Outcome.SWITCH_OVER, "beta", TestCluster.healthy().paused(), WELL, "paused"),
-        new Case(Outcome.FAIL_OVER, "beta", TestCluster.dead(), patroni(false, BETA), null),
+        new Case(DecisionOutcome.SWITCH_OVER, "beta", TestCluster.healthy().paused(), WELL, "paused"),
+        new Case(DecisionOutcome.FAIL_OVER, "beta", TestCluster.dead(), patroni(false, BETA), null),
         new Case(
-            Outcome.FAIL_OVER,
+            DecisionOutcome.FAIL_OVER,
             "beta",
             TestCluster.dead(),
             patroni(false, member("beta", "replica", "in archive recovery")),
@@ -91,13 +91,13 @@ class PatroniRulesTest {
             patroni(false, member("alpha", "standby_leader", "running"), BETA),
             "patronictl switchover"),
         new Case(
-            Outcome.FAIL_OVER,
+            DecisionOutcome.FAIL_OVER,
             null,
             TestCluster.dead(),
             patroni(false, BETA),
             "requires a target node for a manual failover"),
         new Case(
-            Outcome.FAIL_OVER,
+            DecisionOutcome.FAIL_OVER,
             "beta",
             TestCluster.healthy(),
             WELL,
@@ -112,7 +112,7 @@ class PatroniRulesTest {
     Decision decision =
         PatroniRules.decide(one.cluster().snapshot(), one.wanted(), target, one.patroni());
 
-    assertThat(decision.outcome()).isEqualTo(one.says() == null ? one.wanted() : Outcome.REFUSE);
+    assertThat(decision.outcome()).isEqualTo(one.says() == null ? one.wanted() : DecisionOutcome.REFUSE);
     assertThat(decision.reason()).contains(one.says() == null ? "Patroni is asked" : one.says());
   }
 
@@ -123,7 +123,7 @@ class PatroniRulesTest {
 
     assertThat(
             PatroniRules.decide(
-                    cluster.snapshot().closing(Set.of("eu")), Outcome.SWITCH_OVER, null, all)
+                    cluster.snapshot().withClosedRegions(Set.of("eu")), DecisionOutcome.SWITCH_OVER, null, all)
                 .subject())
         .isEqualTo(cluster.node("gamma").id());
   }
@@ -132,15 +132,15 @@ class PatroniRulesTest {
   @Test
   void choosesExplicitTargetWhenRegionIsClosed() {
     TestCluster cluster = TestCluster.healthy().region("beta", "region-alpha");
-    Snapshot closed = cluster.snapshot().closing(Set.of("region-alpha"));
+    DecisionSnapshot closed = cluster.snapshot().withClosedRegions(Set.of("region-alpha"));
     PatroniCluster all = patroni(false, ALPHA, BETA, member("gamma", "replica", "streaming"));
 
-    assertThat(PatroniRules.decide(closed, Outcome.SWITCH_OVER, null, all).subject())
+    assertThat(PatroniRules.decide(closed, DecisionOutcome.SWITCH_OVER, null, all).subject())
         .isEqualTo(cluster.node("gamma").id());
 
-    Snapshot nowhere = cluster.snapshot().closing(Set.of("region-alpha", "region-gamma"));
-    assertThat(PatroniRules.decide(nowhere, Outcome.SWITCH_OVER, null, all))
-        .returns(Outcome.REFUSE, Decision::outcome)
+    DecisionSnapshot nowhere = cluster.snapshot().withClosedRegions(Set.of("region-alpha", "region-gamma"));
+    assertThat(PatroniRules.decide(nowhere, DecisionOutcome.SWITCH_OVER, null, all))
+        .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .extracting(Decision::reason)
         .asString()
         .contains("beta is in region region-alpha, which is closed");
@@ -148,10 +148,10 @@ class PatroniRulesTest {
 
   @Test
   void reportsBestCandidatesRefusalWhenPatroniAcceptsNone() {
-    Snapshot closed = TestCluster.healthy().snapshot().closing(Set.of("region-gamma"));
+    DecisionSnapshot closed = TestCluster.healthy().snapshot().withClosedRegions(Set.of("region-gamma"));
 
-    assertThat(PatroniRules.decide(closed, Outcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
-        .returns(Outcome.REFUSE, Decision::outcome)
+    assertThat(PatroniRules.decide(closed, DecisionOutcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
+        .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .returns("beta cannot be promoted: its Patroni tags exclude it", Decision::reason);
   }
 
@@ -159,12 +159,12 @@ class PatroniRulesTest {
   void reasonDescribesForwardedRequest() {
     TestCluster well = TestCluster.healthy();
     NodeId beta = well.node("beta").id();
-    Snapshot dead = TestCluster.dead().snapshot();
+    DecisionSnapshot dead = TestCluster.dead().snapshot();
 
-    assertThat(PatroniRules.decide(well.snapshot(), Outcome.SWITCH_OVER, beta, WELL).reason())
+    assertThat(PatroniRules.decide(well.snapshot(), DecisionOutcome.SWITCH_OVER, beta, WELL).reason())
         .isEqualTo(
             "Patroni is asked to switch over from alpha to beta and makes the final decision");
-    assertThat(PatroniRules.decide(dead, Outcome.FAIL_OVER, beta, patroni(false, BETA)).reason())
+    assertThat(PatroniRules.decide(dead, DecisionOutcome.FAIL_OVER, beta, patroni(false, BETA)).reason())
         .isEqualTo("Patroni is asked to fail over to beta and makes the final decision");
   }
 

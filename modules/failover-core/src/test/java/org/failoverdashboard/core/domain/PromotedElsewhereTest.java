@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,16 +22,16 @@ class PromotedElsewhereTest {
 
   @Test
   void adoptsNodePromotedAfterPrimaryFailed() {
-    assertThat(follow(cluster, Outcome.REFUSE).orElseThrow())
+    assertThat(follow(cluster, DecisionOutcome.REFUSE).orElseThrow())
         .returns("promoted-elsewhere", Decision::rule)
-        .returns(Outcome.ADOPT, Decision::outcome)
+        .returns(DecisionOutcome.ADOPT, Decision::outcome)
         .returns(cluster.node("beta").id(), Decision::subject);
   }
 
   @ParameterizedTest
   @EnumSource
-  void doesNotOverrideConclusiveDecision(Outcome decided) {
-    Set<Outcome> undecided = Set.of(Outcome.REFUSE, Outcome.ASK_WITNESSES, Outcome.WATCH);
+  void doesNotOverrideConclusiveDecision(DecisionOutcome decided) {
+    Set<DecisionOutcome> undecided = Set.of(DecisionOutcome.REFUSE, DecisionOutcome.ASK_WITNESSES, DecisionOutcome.WATCH);
 
     assertThat(follow(cluster, decided).isPresent()).isEqualTo(undecided.contains(decided));
   }
@@ -39,7 +39,7 @@ class PromotedElsewhereTest {
   @ParameterizedTest
   @EnumSource
   void doesNotAdoptWhilePrimaryMayBeRunning(Kind kind) {
-    assertThat(follow(cluster.diagnosed(kind), Outcome.WATCH).isPresent())
+    assertThat(follow(cluster.diagnosed(kind), DecisionOutcome.WATCH).isPresent())
         .isEqualTo(kind == Kind.PRIMARY_DEAD || kind == Kind.NO_PRIMARY);
   }
 
@@ -52,7 +52,7 @@ class PromotedElsewhereTest {
             .writes("beta", 2000, 2)
             .diagnosed(Kind.PRIMARY_SUSPECTED);
 
-    assertThat(follow(suspected, Outcome.ASK_WITNESSES).isPresent()).isEqualTo(followed);
+    assertThat(follow(suspected, DecisionOutcome.ASK_WITNESSES).isPresent()).isEqualTo(followed);
   }
 
   @Test
@@ -64,11 +64,11 @@ class PromotedElsewhereTest {
             .refuses("alpha")
             .diagnosed(Kind.PRIMARY_DEAD);
 
-    assertThat(follow(beside, Outcome.REFUSE)).isEmpty();
+    assertThat(follow(beside, DecisionOutcome.REFUSE)).isEmpty();
   }
 
-  private static Optional<Decision> follow(TestCluster seen, Outcome decided) {
-    return ReadinessRules.follow(
+  private static Optional<Decision> follow(TestCluster seen, DecisionOutcome decided) {
+    return ReadinessRules.adoptExternalPromotion(
         seen.snapshot(),
         new Decision(
             "a-rule", decided, "a reason", null, List.of(), null, List.of(), List.of(), List.of()));

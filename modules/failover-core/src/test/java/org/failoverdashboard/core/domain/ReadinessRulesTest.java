@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +56,7 @@ class ReadinessRulesTest {
   @Test
   void vetoIncludesRemedy() {
     assertThat(switchOver("beta", found(false, Severity.FORBIDS_SWITCHOVER, "alpha")).vetoes())
-        .containsExactly(new Veto("a-check", "alpha is broken", "Mend it."));
+        .containsExactly(new GuardVeto("a-check", "alpha is broken", "Mend it."));
     assertThat(switchOver("beta", found(false, Severity.FORBIDS_SWITCHOVER, "beta")).reason())
         .isEqualTo("beta is broken");
   }
@@ -82,19 +82,19 @@ class ReadinessRulesTest {
   /** Whoever is named is the only one that would be promoted. */
   @Test
   void predictionUsesNamedTarget() {
-    assertThat(switchOver("gamma", Readiness.CLEAR).first().map(Candidate::node))
+    assertThat(switchOver("gamma", Readiness.CLEAR).bestCandidate().map(PromotionCandidate::node))
         .contains(cluster.node("gamma"));
-    assertThat(switchOver("beta", found(false, Severity.FORBIDS_BOTH, "beta")).first()).isEmpty();
+    assertThat(switchOver("beta", found(false, Severity.FORBIDS_BOTH, "beta")).bestCandidate()).isEmpty();
   }
 
   @Test
   void predictsFailoverToUnblockedStandby() {
     Decision decision =
-        ReadinessRules.promise(
+        ReadinessRules.predict(
             cluster.snapshot().ifPrimaryDied(), found(false, Severity.FORBIDS_BOTH, "beta"));
 
     assertThat(decision.candidates())
-        .extracting(Candidate::blockedBy)
+        .extracting(PromotionCandidate::blockedBy)
         .containsExactly(null, "is broken");
   }
 
@@ -108,15 +108,15 @@ class ReadinessRulesTest {
     "upstream-fixed, REFUSE, loss-not-allowed",
     "upstream-unreadable, REFUSE, loss-not-allowed",
   })
-  void blockedButDetachableStandbyCountsForQuorum(String check, Outcome outcome, String rule) {
+  void blockedButDetachableStandbyCountsForQuorum(String check, DecisionOutcome outcome, String rule) {
     Decision decision =
-        ReadinessRules.promise(
+        ReadinessRules.predict(
             cluster.snapshot().ifPrimaryDied(), found(check, false, Severity.FORBIDS_BOTH, "beta"));
 
     assertThat(decision.outcome()).isEqualTo(outcome);
     assertThat(decision.rule()).isEqualTo(rule);
     assertThat(decision.candidates())
-        .extracting(Candidate::node, Candidate::blockedBy)
+        .extracting(PromotionCandidate::node, PromotionCandidate::blockedBy)
         .containsExactly(
             tuple(cluster.node("gamma"), null), tuple(cluster.node("beta"), "is broken"));
   }
@@ -128,24 +128,24 @@ class ReadinessRulesTest {
         new TestCluster().writes("alpha", 2000).streams("beta", 2000).streams("gamma", 1000);
     Readiness barred = found("limits-below-primary", false, Severity.FORBIDS_BOTH, "beta");
 
-    assertThat(ReadinessRules.promise(ahead.snapshot().ifPrimaryDied(), barred).rule())
+    assertThat(ReadinessRules.predict(ahead.snapshot().ifPrimaryDied(), barred).rule())
         .isEqualTo("loss-not-allowed");
   }
 
   @Test
   void clusterWideBlockerPredictsRefusal() {
     Decision decision =
-        ReadinessRules.promise(
+        ReadinessRules.predict(
             cluster.snapshot().ifPrimaryDied(), found(false, Severity.FORBIDS_BOTH, null));
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
-    assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly("a-check");
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("a-check");
   }
 
   /** A dead primary leaves nothing to be careful of; only where nothing can be done nothing is. */
   @ParameterizedTest
   @CsvSource({"false, FAIL_OVER", "true, REFUSE"})
-  void attemptsFailoverUnlessMonitoredOnly(boolean watchedOnly, Outcome outcome) {
+  void attemptsFailoverUnlessMonitoredOnly(boolean watchedOnly, DecisionOutcome outcome) {
     Decision decided = TestCluster.dead().snapshot().decide();
 
     assertThat(
@@ -156,7 +156,7 @@ class ReadinessRulesTest {
 
   @Test
   void monitoredOnlyRefusalNamesCause() {
-    Readiness readiness = found(false, Severity.FORBIDS_FAILOVER, "alpha").asWatchedOnly();
+    Readiness readiness = found(false, Severity.FORBIDS_FAILOVER, "alpha").asMonitorOnly();
 
     assertThat(ReadinessRules.permitted(TestCluster.dead().snapshot().decide(), readiness))
         .returns("watched-only", Decision::rule)
@@ -172,7 +172,7 @@ class ReadinessRulesTest {
   void externalManagerPredictsRefusal(boolean watchedOnly, Severity severity, String rule) {
     Readiness readiness = found(watchedOnly, severity, "alpha");
 
-    assertThat(ReadinessRules.promise(cluster.snapshot().ifPrimaryDied(), readiness).rule())
+    assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).rule())
         .isEqualTo(rule);
   }
 
@@ -180,9 +180,9 @@ class ReadinessRulesTest {
   void listsFindingsOnlyWhenFailoverIsPredicted() {
     Readiness readiness = found(false, Severity.WORTH_KNOWING, "beta");
 
-    assertThat(ReadinessRules.promise(cluster.snapshot().ifPrimaryDied(), readiness).reason())
+    assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).reason())
         .endsWith("; beta is broken");
-    assertThat(ReadinessRules.promise(cluster.snapshot(), readiness).reason())
+    assertThat(ReadinessRules.predict(cluster.snapshot(), readiness).reason())
         .doesNotContain("is broken");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.Map;
-import org.failoverdashboard.core.api.Loss;
+import org.failoverdashboard.core.api.DataLoss;
 import org.junit.jupiter.api.Test;
 
 /** What another version has written. */
@@ -17,7 +17,7 @@ class RecordMapsTest {
     }
   }
 
-  public record Promise(Loss loss) {}
+  public record Promise(DataLoss loss) {}
 
   @Test
   void aFigureThatItDidNotKnowIsZero() {

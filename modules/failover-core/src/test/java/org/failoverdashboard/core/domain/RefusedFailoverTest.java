@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,7 @@ class RefusedFailoverTest {
 
     assertThat(decision.loss())
         .isEqualTo(
-            new Loss.AtRisk(
+            new DataLoss.AtRisk(
                 0,
                 "too few WAL positions are known (synchronous standbys: 2, positions known:"
                     + " 1, confirmations per commit: 1)"));
@@ -43,11 +43,11 @@ class RefusedFailoverTest {
 
   @Test
   void warmUpVetoStatesItsDuration() {
-    Circumstances started =
-        new Circumstances(true, true, false, Duration.ofSeconds(1), null, null, null);
+    DecisionContext started =
+        new DecisionContext(true, true, false, Duration.ofSeconds(1), null, null, null);
 
     assertThat(TestCluster.dead().circumstances(_ -> started).snapshot().decide().vetoes())
-        .extracting(Veto::reason)
+        .extracting(GuardVeto::reason)
         .singleElement()
         .asString()
         .startsWith("monitoring started less than 5");
@@ -56,7 +56,7 @@ class RefusedFailoverTest {
   @Test
   void controlDatabaseLossVetoesFailover() {
     assertThat(TestCluster.dead().snapshot().ifControlDatabaseLost().decide().vetoes())
-        .extracting(Veto::guard)
+        .extracting(GuardVeto::guard)
         .containsExactly("control-database-down");
   }
 }

@@ -64,7 +64,7 @@ class RuleTableDocumentTest {
   }
 
   private static String guards() {
-    return Arrays.stream(Guard.values())
+    return Arrays.stream(FailoverGuard.values())
         .map(guard -> "| `%s` | %s |".formatted(guard.id(), guard.override()))
         .collect(Collectors.joining("\n"));
   }

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -23,98 +23,98 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RuleTableTest {
   static Stream<Arguments> cases() {
     return Stream.of(
-        Arguments.of("healthy", Outcome.NOTHING, TestCluster.healthy()),
-        Arguments.of("degraded", Outcome.WATCH, TestCluster.healthy().refuses("gamma")),
+        Arguments.of("healthy", DecisionOutcome.NOTHING, TestCluster.healthy()),
+        Arguments.of("degraded", DecisionOutcome.WATCH, TestCluster.healthy().refuses("gamma")),
         Arguments.of(
-            "failover-running", Outcome.WATCH, TestCluster.dead().circumstances(c -> running(c))),
-        Arguments.of("stray-primary", Outcome.FENCE, TestCluster.healthy().writes("beta", 1100, 1)),
+            "failover-running", DecisionOutcome.WATCH, TestCluster.dead().circumstances(c -> running(c))),
+        Arguments.of("stray-primary", DecisionOutcome.FENCE, TestCluster.healthy().writes("beta", 1100, 1)),
         Arguments.of(
             "competing-primaries",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy().writes("beta", 1100, 1).paused()),
         Arguments.of(
             "competing-primaries",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy().strangerWrites("beta", 1100, 1)),
         Arguments.of(
             "stray-left-alone",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy().writes("alpha", 1100, 2).strangerWrites("beta", 1100, 1)),
         Arguments.of(
             "no-primary",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy().receivesNothing("alpha", 1000, 2).writes("beta", 1100, 2)),
         Arguments.of(
-            "competing-primaries", Outcome.REFUSE, TestCluster.healthy().writes("beta", 1100, 2)),
+            "competing-primaries", DecisionOutcome.REFUSE, TestCluster.healthy().writes("beta", 1100, 2)),
         Arguments.of(
             "stray-primary",
-            Outcome.FENCE,
+            DecisionOutcome.FENCE,
             TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 1)),
         Arguments.of(
             "stray-left-alone",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 1).paused()),
         Arguments.of(
             "stray-left-alone",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy()
                 .writes("alpha", 1100, 2)
                 .writes("beta", 1100, 1)
                 .maintenance("beta")),
-        Arguments.of("no-primary", Outcome.REFUSE, TestCluster.healthy().published(null).paused()),
+        Arguments.of("no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().published(null).paused()),
         Arguments.of(
             "promoted-while-paused",
-            Outcome.WATCH,
+            DecisionOutcome.WATCH,
             TestCluster.dead().writes("beta", 1100, 2).paused()),
         Arguments.of(
             "successor-silent",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy()
                 .writes("beta", 1100, 2)
                 .refusesFor("beta", Duration.ofMinutes(1))
                 .writes("alpha", 1200)
                 .succeededBy("beta")),
-        Arguments.of("promoted-by-hand", Outcome.REFUSE, promotedTooEarly()),
-        Arguments.of("primary-dead", Outcome.FAIL_OVER, besideRestoredCopy()),
+        Arguments.of("promoted-by-hand", DecisionOutcome.REFUSE, promotedTooEarly()),
+        Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, besideRestoredCopy()),
         Arguments.of(
             "unfenced-primary",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy()
                 .writes("alpha", 1100, 2)
                 .writes("beta", 1100, 1)
                 .unfenced("beta")),
         Arguments.of(
             "unfenced-primary",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.healthy()
                 .writes("beta", 1100, 1)
                 .fails("beta", FailureKind.AUTHENTICATION)
                 .writes("alpha", 1100, 2)),
-        Arguments.of("first-primary", Outcome.ADOPT, TestCluster.healthy().published(null)),
+        Arguments.of("first-primary", DecisionOutcome.ADOPT, TestCluster.healthy().published(null)),
         Arguments.of(
             "follows-elsewhere",
-            Outcome.NOTHING,
+            DecisionOutcome.NOTHING,
             new TestCluster()
                 .published(null)
                 .streams("alpha", 1000, 1, "elsewhere")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of(
-            "promoted-elsewhere", Outcome.ADOPT, TestCluster.dead().writes("beta", 1100, 2)),
+            "promoted-elsewhere", DecisionOutcome.ADOPT, TestCluster.dead().writes("beta", 1100, 2)),
         Arguments.of(
-            "no-primary", Outcome.REFUSE, TestCluster.healthy().receivesNothing("alpha", 1000)),
+            "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().receivesNothing("alpha", 1000)),
         Arguments.of(
-            "no-primary", Outcome.REFUSE, TestCluster.healthy().readOnly("alpha", 1000, 1)),
-        Arguments.of("quiesce-left", Outcome.RELEASE, quiesced()),
-        Arguments.of("no-primary", Outcome.REFUSE, quiesced().paused()),
-        Arguments.of("no-primary", Outcome.REFUSE, quiesced().maintenance("alpha")),
+            "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().readOnly("alpha", 1000, 1)),
+        Arguments.of("quiesce-left", DecisionOutcome.RELEASE, quiesced()),
+        Arguments.of("no-primary", DecisionOutcome.REFUSE, quiesced().paused()),
+        Arguments.of("no-primary", DecisionOutcome.REFUSE, quiesced().maintenance("alpha")),
         Arguments.of(
             "promoted-by-hand",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             quiesced().streams("beta", 900).writes("beta", 950, 2).readOnly("alpha", 1000, 1)),
         Arguments.of(
             "no-primary",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             quiesced()
                 .streams("beta", 900)
                 .writes("beta", 950, 2)
@@ -122,7 +122,7 @@ final class RuleTableTest {
                 .refuses("beta")),
         Arguments.of(
             "promoted-by-hand",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             quiesced()
                 .streams("beta", 900)
                 .writes("beta", 950, 2)
@@ -133,84 +133,84 @@ final class RuleTableTest {
                 .readOnly("alpha", 1000, 1)),
         Arguments.of(
             "primary-rejecting",
-            Outcome.WATCH,
+            DecisionOutcome.WATCH,
             TestCluster.dead().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS)),
         Arguments.of(
             "primary-unreachable",
-            Outcome.WATCH,
+            DecisionOutcome.WATCH,
             TestCluster.healthy()
                 .refusesForLong("alpha")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of(
             "primary-suspected",
-            Outcome.ASK_WITNESSES,
+            DecisionOutcome.ASK_WITNESSES,
             TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
-        Arguments.of("left-cut", Outcome.ASK_WITNESSES, TestCluster.leftCut().cut("gamma", 1000)),
-        Arguments.of("left-cut-in-part", Outcome.REFUSE, TestCluster.leftCut().refuses("gamma")),
+        Arguments.of("left-cut", DecisionOutcome.ASK_WITNESSES, TestCluster.leftCut().cut("gamma", 1000)),
+        Arguments.of("left-cut-in-part", DecisionOutcome.REFUSE, TestCluster.leftCut().refuses("gamma")),
         Arguments.of(
             "left-cut-in-part",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.leftCut().cut("gamma", 1000).maintenance("gamma")),
         Arguments.of(
             "primary-suspected",
-            Outcome.ASK_WITNESSES,
+            DecisionOutcome.ASK_WITNESSES,
             TestCluster.leftCut().cut("gamma", 1000).paused()),
-        Arguments.of("failover-running", Outcome.WATCH, TestCluster.leftCut().failoverRunning()),
-        Arguments.of("takes-writes", Outcome.REFUSE, TestCluster.healthy().ordered()),
+        Arguments.of("failover-running", DecisionOutcome.WATCH, TestCluster.leftCut().failoverRunning()),
+        Arguments.of("takes-writes", DecisionOutcome.REFUSE, TestCluster.healthy().ordered()),
         Arguments.of(
-            "takes-writes", Outcome.REFUSE, TestCluster.healthy().refuses("gamma").ordered()),
+            "takes-writes", DecisionOutcome.REFUSE, TestCluster.healthy().refuses("gamma").ordered()),
         Arguments.of(
             "commits-stalled",
-            Outcome.WATCH,
+            DecisionOutcome.WATCH,
             TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED).ordered()),
         Arguments.of(
             "commits-stalled",
-            Outcome.WATCH,
+            DecisionOutcome.WATCH,
             TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED)),
         Arguments.of(
             "commits-stalled",
-            Outcome.WATCH,
+            DecisionOutcome.WATCH,
             TestCluster.healthy()
                 .diagnosed(Kind.COMMITS_STALLED)
-                .onWritesStalled(Response.FAIL_OVER)),
+                .onWritesStalled(FailureResponse.FAIL_OVER)),
         Arguments.of(
-            "writes-stalled", Outcome.WATCH, TestCluster.healthy().diagnosed(Kind.WRITES_STALLED)),
+            "writes-stalled", DecisionOutcome.WATCH, TestCluster.healthy().diagnosed(Kind.WRITES_STALLED)),
         Arguments.of(
             "writes-given-up",
-            Outcome.FAIL_OVER,
+            DecisionOutcome.FAIL_OVER,
             TestCluster.healthy()
                 .diagnosed(Kind.WRITES_STALLED)
-                .onWritesStalled(Response.FAIL_OVER)),
+                .onWritesStalled(FailureResponse.FAIL_OVER)),
         Arguments.of(
             "seen-by-others",
-            Outcome.WATCH,
-            TestCluster.dead().votes(new Vote("there", Kind.HEALTHY))),
+            DecisionOutcome.WATCH,
+            TestCluster.dead().votes(new InstanceVote("there", Kind.HEALTHY))),
         Arguments.of(
             "competing-histories",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.dead().receivesNothing("gamma", 900, 2)),
         Arguments.of(
-            "silent-without-quorum", Outcome.REFUSE, TestCluster.silent("").maxLossBytes(1 << 20)),
+            "silent-without-quorum", DecisionOutcome.REFUSE, TestCluster.silent("").maxLossBytes(1 << 20)),
         Arguments.of(
             "silent-without-quorum",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.silent("ANY 1 (beta, gamma)", "ROLE app")),
-        Arguments.of("ordered", Outcome.FAIL_OVER, TestCluster.dead().ordered()),
+        Arguments.of("ordered", DecisionOutcome.FAIL_OVER, TestCluster.dead().ordered()),
         Arguments.of(
-            "ordered-without-room", Outcome.FAIL_OVER, TestCluster.healthy().lacksRoom().ordered()),
-        Arguments.of("vetoed", Outcome.REFUSE, TestCluster.dead().paused()),
+            "ordered-without-room", DecisionOutcome.FAIL_OVER, TestCluster.healthy().lacksRoom().ordered()),
+        Arguments.of("vetoed", DecisionOutcome.REFUSE, TestCluster.dead().paused()),
         Arguments.of(
             "no-candidate",
-            Outcome.REFUSE,
+            DecisionOutcome.REFUSE,
             TestCluster.dead().neverPromote("beta").neverPromote("gamma")),
-        Arguments.of("loss-not-allowed", Outcome.REFUSE, TestCluster.dead().refuses("gamma")),
-        Arguments.of("primary-dead", Outcome.FAIL_OVER, TestCluster.dead()),
-        Arguments.of("unknown", Outcome.WATCH, new TestCluster()));
+        Arguments.of("loss-not-allowed", DecisionOutcome.REFUSE, TestCluster.dead().refuses("gamma")),
+        Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, TestCluster.dead()),
+        Arguments.of("unknown", DecisionOutcome.WATCH, new TestCluster()));
   }
 
   private static TestCluster quiesced() {
-    String nobody = WaitForNobody.insteadOf("ANY 1 (alpha, beta, gamma)", 7);
+    String nobody = FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", 7);
     return TestCluster.healthy().synchronous(nobody).readOnly("alpha", 1000, 1);
   }
 
@@ -245,7 +245,7 @@ final class RuleTableTest {
   void restoredCopyIsNotAdoptedAndDoesNotBlockFailover() {
     Decision decision = besideRestoredCopy().snapshot().decide();
 
-    assertThat(decision.first().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
     assertThat(decision.reason())
         .contains("gamma accepts writes, but lacks WAL that another standby received");
   }
@@ -301,7 +301,7 @@ final class RuleTableTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
-  void eachRuleMatchesItsScenario(String rule, Outcome outcome, TestCluster cluster) {
+  void eachRuleMatchesItsScenario(String rule, DecisionOutcome outcome, TestCluster cluster) {
     Decision decision = cluster.snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo(rule);
@@ -325,7 +325,7 @@ final class RuleTableTest {
             rule(
                 TestCluster.silent("")
                     .maxLossBytes(1 << 20)
-                    .onSilenceWithoutQuorum(Response.FAIL_OVER)))
+                    .onSilenceWithoutQuorum(FailureResponse.FAIL_OVER)))
         .isEqualTo("primary-dead");
   }
 
@@ -334,7 +334,7 @@ final class RuleTableTest {
     TestCluster cluster =
         TestCluster.healthy()
             .diagnosed(Kind.WRITES_STALLED)
-            .onWritesStalled(Response.FAIL_OVER)
+            .onWritesStalled(FailureResponse.FAIL_OVER)
             .synchronous("")
             .writes("alpha", 1000)
             .maxLossBytes(1 << 20);
@@ -375,8 +375,8 @@ final class RuleTableTest {
 
     Decision decision = cluster.diagnosed(Kind.PRIMARY_DEAD).snapshot().decide();
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
-    assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly("primary-never-seen");
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("primary-never-seen");
   }
 
   @Test
@@ -424,7 +424,7 @@ final class RuleTableTest {
 
     Decision decision = cluster.snapshot().decide();
 
-    assertThat(decision.first().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
   }
 
   @Test
@@ -473,16 +473,16 @@ final class RuleTableTest {
   void predictsFailoverForHealthyCluster() {
     Decision decision = TestCluster.healthy().snapshot().ifPrimaryDied().decide();
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
-    assertThat(decision.first().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
+    assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   static String rule(TestCluster cluster) {
     return cluster.snapshot().decide().rule();
   }
 
-  static Circumstances running(Circumstances c) {
-    return new Circumstances(
+  static DecisionContext running(DecisionContext c) {
+    return new DecisionContext(
         c.leading(), c.controlDatabaseUp(), true, c.sinceStart(), null, null, c.order());
   }
 }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.SnapshotPayload;
-import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 
 class SnapshotPayloadTest {
@@ -24,7 +24,7 @@ class SnapshotPayloadTest {
   void aSnapshotIsReadAsItWasAndDecidedAboutInTheSameWay() {
     snapshots()
         .forEach(snapshot -> {
-          Snapshot read = SnapshotPayload.read(SnapshotPayload.of(snapshot));
+          DecisionSnapshot read = SnapshotPayload.read(SnapshotPayload.of(snapshot));
 
           assertThat(read).isEqualTo(snapshot);
           assertThat(read.decide()).isEqualTo(snapshot.decide());
@@ -34,7 +34,7 @@ class SnapshotPayloadTest {
 
   @Test
   void anObservationThatIsTheLatestAndTheLastAnswerIsOneObservation() {
-    Snapshot read = SnapshotPayload.read(SnapshotPayload.of(TestCluster.dead().snapshot()));
+    DecisionSnapshot read = SnapshotPayload.read(SnapshotPayload.of(TestCluster.dead().snapshot()));
 
     assertThat(read.observations().others())
         .isNotEmpty()
@@ -61,14 +61,14 @@ class SnapshotPayloadTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static Stream<Snapshot> snapshots() {
-    HandsOff said = new HandsOff(Actor.person("ann"), Instant.EPOCH, "new kernel");
+  private static Stream<DecisionSnapshot> snapshots() {
+    Suspension said = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
     return Stream.of(
             TestCluster.healthy(),
             TestCluster.dead(),
             TestCluster.dead().maxLossBytes(1 << 20).regionOrder("region-gamma", "region-beta"),
             TestCluster.dead().paused(said).maintenance("beta", said),
-            TestCluster.dead().votes(new Vote("other", Diagnosis.Kind.HEALTHY)),
+            TestCluster.dead().votes(new InstanceVote("other", Diagnosis.Kind.HEALTHY)),
             TestCluster.dead().orderedFor("beta", "cool-down", "loss-not-allowed"),
             TestCluster.healthy().history("alpha", 3, "1\t0/3000\tx\n2\t0/5000\ty\n"),
             TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT),

@@ -8,8 +8,8 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.monitoring.api.observations.Succession;
-import org.failoverdashboard.monitoring.domain.Diagnoser;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.junit.jupiter.api.Test;
 
 /** Alpha is the published primary, and beta takes writes. */
@@ -42,7 +42,7 @@ class SuccessionTest {
             .history("beta", 2, "1\t0/3E7\tno recovery target specified");
 
     assertThat(successor(cluster)).isEqualTo("nobody");
-    assertThat(name(cluster.observations().ledByOthers(true), Kind.PRIMARY_DEAD))
+    assertThat(name(cluster.observations().withExternalManagement(true), Kind.PRIMARY_DEAD))
         .as("whoever decides has given them up")
         .isEqualTo("beta");
   }
@@ -170,14 +170,14 @@ class SuccessionTest {
             .writes("alpha", 1100)
             .promoted("beta", 2, LEFT_AT_1000, Duration.ofSeconds(59));
     assertThat(successor(cluster)).isEqualTo("nobody");
-    assertThat(Succession.claimant(cluster.observations()))
+    assertThat(SuccessorDetector.possibleSuccessor(cluster.observations()))
         .hasValueSatisfying(node -> assertThat(node.node().name()).isEqualTo("beta"));
 
-    assertThat(Succession.claimant(cluster.streams("gamma", 1100).observations()))
+    assertThat(SuccessorDetector.possibleSuccessor(cluster.streams("gamma", 1100).observations()))
         .as("one follows alpha")
         .isEmpty();
     assertThat(
-            Succession.claimant(cluster.restarted("gamma").streams("gamma", 1100).observations()))
+            SuccessorDetector.possibleSuccessor(cluster.restarted("gamma").streams("gamma", 1100).observations()))
         .as("one returned with alpha, and follows it")
         .isPresent();
   }
@@ -218,7 +218,7 @@ class SuccessionTest {
 
     assertThat(name(refuses, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
     assertThat(name(refuses, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(Succession.whyNobody(refuses))
+    assertThat(SuccessorDetector.whyNoSuccessor(refuses))
         .contains("beta accepts writes on timeline 2", "alpha");
 
     assertThat(name(TestCluster.dead().writes("beta", 1100, 2).observations(), Kind.PRIMARY_DEAD))
@@ -232,7 +232,7 @@ class SuccessionTest {
     TestCluster cluster = new TestCluster().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
     ClusterObservations seen = again(cluster.observations(), cluster, "alpha");
 
-    assertThat(Succession.usurper(seen).map(node -> node.node().name())).contains("beta");
+    assertThat(SuccessorDetector.externallyPromoted(seen).map(node -> node.node().name())).contains("beta");
   }
 
   /** What is seen after one more look at that node, which finds what the last one did. */
@@ -248,16 +248,16 @@ class SuccessionTest {
   @Test
   void keepsSuccessorWhenFormerPrimaryReturns() {
     ClusterObservations gone = TestCluster.dead().writes("beta", 1100, 2).observations();
-    ClusterObservations kept = Succession.kept(gone, Kind.PRIMARY_DEAD, TestCluster.NOW);
+    ClusterObservations kept = SuccessorDetector.withSuccessor(gone, Kind.PRIMARY_DEAD, TestCluster.NOW);
     ClusterObservations back =
         TestCluster.dead()
             .writes("beta", 1100, 2)
             .writes("alpha", 1200)
             .observations()
-            .succeeded(kept.successor());
+            .withSuccessor(kept.successor());
 
     assertThat(name(back, Kind.TWO_PRIMARIES)).isEqualTo("beta");
-    assertThat(name(back.succeeded(null), Kind.TWO_PRIMARIES)).isEqualTo("nobody");
+    assertThat(name(back.withSuccessor(null), Kind.TWO_PRIMARIES)).isEqualTo("nobody");
   }
 
   /** It would go on without the rows that were written meanwhile. */
@@ -268,12 +268,12 @@ class SuccessionTest {
     ClusterObservations old = cluster.writes("alpha", 1200).observations();
     ClusterObservations later = cluster.writes("alpha", 1200, 3).observations();
 
-    assertThat(name(old.succeeded(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("beta");
+    assertThat(name(old.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("beta");
     assertThat(
-            Diagnoser.diagnose(old.succeeded(cluster.node("beta").id()), TestCluster.NOW)
+            ClusterDiagnoser.diagnose(old.withSuccessor(cluster.node("beta").id()), TestCluster.NOW)
                 .evidence())
         .contains("beta has replaced alpha", "adopting alpha");
-    assertThat(name(later.succeeded(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("nobody");
+    assertThat(name(later.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("nobody");
   }
 
   @Test
@@ -284,17 +284,17 @@ class SuccessionTest {
             .refusesFor("beta", Duration.ofMinutes(1))
             .writes("gamma", 1200, 3);
 
-    assertThat(name(cluster.observations().succeeded(cluster.node("beta").id()), Kind.PRIMARY_DEAD))
+    assertThat(name(cluster.observations().withSuccessor(cluster.node("beta").id()), Kind.PRIMARY_DEAD))
         .isEqualTo("gamma");
   }
 
   @Test
   void forgetsSuccessorAfterDemotionOrNewTerm() {
     TestCluster cluster = TestCluster.healthy().streams("beta", 1100, 2, "alpha");
-    ClusterObservations seen = cluster.observations().succeeded(cluster.node("beta").id());
+    ClusterObservations seen = cluster.observations().withSuccessor(cluster.node("beta").id());
 
     assertThat(name(seen, Kind.HEALTHY)).isEqualTo("nobody");
-    assertThat(seen.with(cluster.cluster().in(8, cluster.node("alpha").id())).successor()).isNull();
+    assertThat(seen.with(cluster.cluster().withTerm(8, cluster.node("alpha").id())).successor()).isNull();
   }
 
   private static String successor(TestCluster cluster) {
@@ -302,7 +302,7 @@ class SuccessionTest {
   }
 
   private static String name(ClusterObservations seen, Kind diagnosis) {
-    return Succession.of(seen, diagnosis, TestCluster.NOW)
+    return SuccessorDetector.of(seen, diagnosis, TestCluster.NOW)
         .map(node -> node.node().name())
         .orElse("nobody");
   }
@@ -331,7 +331,7 @@ class SuccessionTest {
         .isEqualTo("nobody");
     ClusterObservations middleAhead = brokenCascade(1050, 1000).observations();
     assertThat(name(middleAhead, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(Succession.whyNobody(middleAhead)).contains("lacks WAL that another standby");
+    assertThat(SuccessorDetector.whyNoSuccessor(middleAhead)).contains("lacks WAL that another standby");
   }
 
   @Test
@@ -340,6 +340,6 @@ class SuccessionTest {
         brokenCascade(1000, 1000).streams("beta", 1000, 1, "alpha").observations();
 
     assertThat(name(seen, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(Succession.whyNobody(seen)).contains("alpha may still be running");
+    assertThat(SuccessorDetector.whyNoSuccessor(seen)).contains("alpha may still be running");
   }
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,9 +24,9 @@ class SwitchoverRulesTest {
 
     Decision decision = switchOver(cluster, "gamma");
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.SWITCH_OVER);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(decision.subject()).isEqualTo(cluster.node("gamma").id());
-    assertThat(decision.loss()).isEqualTo(new Loss.None());
+    assertThat(decision.loss()).isEqualTo(new DataLoss.None());
   }
 
   @Test
@@ -89,9 +89,9 @@ class SwitchoverRulesTest {
   void eachGuardBlocksSwitchoverAndNamesRemedy(String guard, TestCluster cluster) {
     Decision decision = switchOver(cluster, "beta");
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(decision.rule()).isEqualTo("switchover-vetoed");
-    assertThat(decision.vetoes()).extracting(Veto::guard).contains(guard);
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).contains(guard);
     assertThat(decision.vetoes()).allSatisfy(veto -> assertThat(veto.override()).isNotBlank());
   }
 
@@ -135,7 +135,7 @@ class SwitchoverRulesTest {
   void ineligibleTargetIsRefusedWithReason(String reason, TestCluster cluster) {
     Decision decision = switchOver(cluster, "beta");
 
-    assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(decision.rule()).isEqualTo("target-barred");
     assertThat(decision.reason()).startsWith("beta").contains(reason);
   }
@@ -151,7 +151,7 @@ class SwitchoverRulesTest {
             "it was fenced, and made a standby by hand",
             new TestCluster()
                 .without("gamma")
-                .synchronous(WaitForNobody.insteadOf(null, 7))
+                .synchronous(FencingStandbyNames.encode(null, 7))
                 .streams("beta", 1000)));
   }
 
@@ -167,15 +167,15 @@ class SwitchoverRulesTest {
   void recoveryConflictDoesNotDisqualifyTarget() {
     TestCluster cluster = TestCluster.healthy().streamsHeldUpBySessions("beta", 1000);
 
-    assertThat(switchOver(cluster, "beta").outcome()).isEqualTo(Outcome.SWITCH_OVER);
+    assertThat(switchOver(cluster, "beta").outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
   }
 
   @Test
   void targetMayLagAtMostOneSegment() {
-    TestCluster just = TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MOST_LAG);
-    TestCluster more = TestCluster.healthy().writes("alpha", 1001 + SwitchoverTargets.MOST_LAG);
+    TestCluster just = TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MAX_LAG_BYTES);
+    TestCluster more = TestCluster.healthy().writes("alpha", 1001 + SwitchoverTargets.MAX_LAG_BYTES);
 
-    assertThat(switchOver(just, "beta").outcome()).isEqualTo(Outcome.SWITCH_OVER);
+    assertThat(switchOver(just, "beta").outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(switchOver(more, "beta").reason()).contains("is 16.0 MB behind");
   }
 
@@ -195,7 +195,7 @@ class SwitchoverRulesTest {
 
     List<String> order =
         switchOver(cluster, null).candidates().stream()
-            .map(Candidate::node)
+            .map(PromotionCandidate::node)
             .map(node -> node.name())
             .toList();
 

@@ -25,8 +25,8 @@ final class BrokenStandbyTest extends DeadPrimary {
 
   @Test
   void promotesWithoutLossWhenTheOtherStandbysFormAQuorum() throws InterruptedException {
-    assertThat(failover(four, fourNodes).carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(four.node("delta")));
+    assertThat(failover(four, fourNodes).resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(four.node("delta")));
     assertThat(fourNodes.log).containsSubsequence("pause beta", "promote delta");
     assertThat(fourNodes.publishedWhole).isTrue();
   }
@@ -35,33 +35,33 @@ final class BrokenStandbyTest extends DeadPrimary {
   void refusesWhenOnlyTheBrokenStandbyHoldsTheLastCommit() throws InterruptedException {
     fourNodes.server("beta").position = 1001;
 
-    assertRefusedForTheDisk(failover(four, fourNodes).carryOn(Progress.NONE));
+    assertRefusedForTheDisk(failover(four, fourNodes).resume(FailoverProgress.NONE));
     assertThat(fourNodes.log).containsSubsequence("pause beta", "restore beta");
   }
 
   @Test
   void refusesWhenThePrimaryMayStillBeRunning() throws InterruptedException {
-    assertRefusedForTheDisk(failover(four.mayLive(), fourNodes).carryOn(Progress.NONE));
+    assertRefusedForTheDisk(failover(four.mayLive(), fourNodes).resume(FailoverProgress.NONE));
   }
 
   @Test
   void refusesWhenTheNewPrimaryWouldHaveNoSynchronousStandby() throws InterruptedException {
-    assertRefusedForTheDisk(failover().carryOn(Progress.NONE));
+    assertRefusedForTheDisk(failover().resume(FailoverProgress.NONE));
   }
 
   @Test
   void doesNotWaitForTheBrokenStandbyWhenThePolicyAllowsLoss() throws InterruptedException {
     cluster.maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
     assertThat(world.log).contains("prove gamma locally").doesNotContain("pause beta");
   }
 
-  private static void assertRefusedForTheDisk(FailoverEnd end) {
+  private static void assertRefusedForTheDisk(FailoverResult end) {
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class,
+            FailoverResult.Abandoned.class,
             refusal -> assertThat(refusal.reason()).contains("beta: No space left on device"));
   }
 }

@@ -7,8 +7,8 @@ import org.failoverdashboard.core.TestCluster;
 /** A cluster whose primary is dead, and a failover of it among pretended servers. */
 abstract class DeadPrimary {
   /** The old primary is watched twice while the others follow. */
-  static final Patience PATIENCE =
-      new Patience(
+  static final StepTimeouts STEP_TIMEOUTS =
+      new StepTimeouts(
           Duration.ofSeconds(1),
           Duration.ofSeconds(3),
           Duration.ofSeconds(20),
@@ -32,10 +32,10 @@ abstract class DeadPrimary {
   }
 
   Failover failover(TestCluster of, FakeWorld in) {
-    return new Failover(claim(of), in, in, in, in, in, time, PATIENCE);
+    return new Failover(claim(of), in, in, in, in, in, time, STEP_TIMEOUTS);
   }
 
-  static Claim claim(TestCluster of) {
-    return new Claim(new UUID(0, 7), new UUID(0, 8), 8, of.electorate(), 1);
+  static FailoverClaim claim(TestCluster of) {
+    return new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, of.electorate(), 1);
   }
 }

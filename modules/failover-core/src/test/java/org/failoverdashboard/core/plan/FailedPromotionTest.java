@@ -14,9 +14,9 @@ final class FailedPromotionTest extends DeadPrimary {
   void promotesNextCandidateInSameTermWhenPromotedNodeDies() throws InterruptedException {
     world.afterIntent = () -> world.server("beta").down = world.promotions.isEmpty();
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
     assertThat(world.published).isEqualTo("gamma");
     assertThat(world.promotions).containsExactly("gamma");
   }
@@ -27,9 +27,9 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").position = 1010;
     world.afterIntent = () -> world.server("beta").down = true;
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.promotions).isEmpty();
   }
 
@@ -39,9 +39,9 @@ final class FailedPromotionTest extends DeadPrimary {
     world.deathIsProved = false;
     world.afterIntent = () -> world.server("beta").down = true;
 
-    assertThat(failover().carryOn(Progress.NONE))
+    assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
-            FailoverEnd.Suspended.class,
+            FailoverResult.Suspended.class,
             waits ->
                 assertThat(waits.reason())
                     .startsWith("beta refuses connections; beta may have been promoted"));
@@ -58,8 +58,8 @@ final class FailedPromotionTest extends DeadPrimary {
   void promotesFollowerOfDeadCandidate() throws InterruptedException {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(2));
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
     assertThat(world.promotions).containsExactly("beta", "gamma");
   }
 
@@ -68,15 +68,15 @@ final class FailedPromotionTest extends DeadPrimary {
   void promotesFollowerWhenPromotionResponseWasLost() throws InterruptedException {
     world.onCall("promote beta", () -> gammaFollowedBetaThatDied(2));
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
   }
 
   @Test
   void rejectsFollowerOfUnrelatedTimeline() throws InterruptedException {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(3));
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.promotions).containsExactly("beta");
   }
 
@@ -97,9 +97,9 @@ final class FailedPromotionTest extends DeadPrimary {
           ofFour.server("gamma").timeline = 2;
         });
 
-    FailoverEnd end = failover(four, ofFour).carryOn(Progress.NONE);
+    FailoverResult end = failover(four, ofFour).resume(FailoverProgress.NONE);
 
-    assertThat(end).isEqualTo(new FailoverEnd.Completed(four.node("delta")));
+    assertThat(end).isEqualTo(new FailoverResult.Completed(four.node("delta")));
     assertThat(ofFour.server("gamma").upstream).isEmpty();
   }
 
@@ -120,9 +120,9 @@ final class FailedPromotionTest extends DeadPrimary {
           ofFour.server("gamma").receivesFrom = four.node("beta").replicationAddress();
         });
 
-    FailoverEnd end = failover(four, ofFour).carryOn(Progress.NONE);
+    FailoverResult end = failover(four, ofFour).resume(FailoverProgress.NONE);
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(ofFour.promotions).containsExactly("beta");
   }
 
@@ -131,8 +131,8 @@ final class FailedPromotionTest extends DeadPrimary {
   void fencesAndReplacesCandidateStuckInRecovery() throws InterruptedException {
     world.server("beta").heldUp = true;
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
     assertThat(world.log)
         .containsSubsequence(
@@ -155,8 +155,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").heldUp = true;
     world.onCall("promote beta", () -> world.server("beta").timeline = 2);
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
     assertThat(world.promotions).containsExactly("gamma");
     assertThat(world.server("beta").fenced).isTrue();
@@ -174,8 +174,8 @@ final class FailedPromotionTest extends DeadPrimary {
                 "promote beta",
                 () -> world.onCall("promote beta", () -> world.server("beta").heldUp = false)));
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
   }
 
   @Test
@@ -185,8 +185,8 @@ final class FailedPromotionTest extends DeadPrimary {
     cluster.synchronous("").maxLossBytes(1_000);
     world.onCall("promote beta", () -> world.server("gamma").position = 1010);
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
   }
 
   @Test
@@ -195,8 +195,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").position = 1010;
     cluster.synchronous("").maxLossBytes(1_000);
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Suspended("it is held up"));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Suspended("it is held up"));
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.server("beta").fenced).isFalse();
@@ -210,9 +210,9 @@ final class FailedPromotionTest extends DeadPrimary {
     cluster.synchronous("").maxLossBytes(1_000);
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE))
+    assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(
-            new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
+            new FailoverResult.Suspended("it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.log).containsSubsequence("fence alpha", "fence beta", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -233,9 +233,9 @@ final class FailedPromotionTest extends DeadPrimary {
       cluster.ordered();
     }
 
-    Claim claim = claim(cluster).knowing(false);
-    Failover failover = new Failover(claim, world, world, world, world, world, time, PATIENCE);
-    assertThat(failover.carryOn(world.progress(claim))).isInstanceOf(FailoverEnd.Suspended.class);
+    FailoverClaim claim = claim(cluster).withPrimaryMayLive(false);
+    Failover failover = new Failover(claim, world, world, world, world, world, time, STEP_TIMEOUTS);
+    assertThat(failover.resume(world.progress(claim))).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.server("alpha").fenced).isEqualTo(ordered);
   }
@@ -246,8 +246,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").heldUp = true;
     world.onCall("fence beta", () -> world.server("beta").heldUp = false);
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.promotions).containsExactly("beta");
   }
 
@@ -256,8 +256,8 @@ final class FailedPromotionTest extends DeadPrimary {
   void doesNotQueryDeadCandidateAgain() throws InterruptedException {
     world.onCall("promote beta", () -> world.server("beta").down = true);
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
     assertThat(world.asked).containsExactly("beta", "gamma", "gamma");
   }
@@ -274,8 +274,8 @@ final class FailedPromotionTest extends DeadPrimary {
           world.onCall("cut gamma", () -> world.server("beta").silent = false);
         });
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
     assertThat(world.log)
         .containsSubsequence(
@@ -288,8 +288,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").heldUp = true;
     world.server("gamma").heldUpBy = "its restore_command is running";
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
     assertThat(world.log).filteredOn("promote beta"::equals).hasSize(3);
   }
@@ -300,9 +300,9 @@ final class FailedPromotionTest extends DeadPrimary {
     cluster.ordered();
     alphaReturnsWhileBetaIsHeldUp();
 
-    assertThat(failover().carryOn(Progress.NONE))
+    assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(
-            new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
+            new FailoverResult.Suspended("it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.server("alpha").fenced).isFalse();
   }
@@ -312,7 +312,7 @@ final class FailedPromotionTest extends DeadPrimary {
   void stopsFencingAttemptsBeforeUnfencing() throws InterruptedException {
     alphaReturnsWhileBetaIsHeldUp();
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log).containsSubsequence("cancelled [alpha]", "lift alpha");
     assertThat(world.told).endsWith("FENCE [beta]", "LIFT [alpha]");
@@ -336,9 +336,9 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("gamma").timeline = 2;
     world.server("gamma").position = 2_000;
 
-    assertThat(failover().carryOn(Progress.NONE))
+    assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class,
+            FailoverResult.Abandoned.class,
             it -> assertThat(it.rule()).isEqualTo("competing-histories"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");

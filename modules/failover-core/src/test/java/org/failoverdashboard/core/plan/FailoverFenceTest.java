@@ -16,8 +16,8 @@ final class FailoverFenceTest extends DeadPrimary {
     world.promoting = cluster.node("beta").id();
     world.server("beta").upstream = "";
 
-    assertThat(failover().carryOn(world.progress(claim(cluster))))
-        .isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(world.progress(claim(cluster))))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).containsSubsequence("fence alpha", "promote beta");
   }
@@ -26,7 +26,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void cancelsFencingBeforeRollback() throws InterruptedException {
     world.server("gamma").down = true;
 
-    failover().carryOn(Progress.NONE);
+    failover().resume(FailoverProgress.NONE);
 
     assertThat(world.log).containsSubsequence("cancelled [alpha]", "restore beta");
   }
@@ -36,7 +36,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").down = false;
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -52,7 +52,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.synchronous("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -65,7 +65,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void fencesPrimaryThatReturnsDuringRepointing() throws InterruptedException {
     world.onCall("record PUBLISH beta", () -> world.server("alpha").down = false);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
   }
@@ -75,12 +75,12 @@ final class FailoverFenceTest extends DeadPrimary {
   void fencesReturningPrimaryWhenSwitchoverBecameFailover() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
-    Claim switchover =
-        new Claim(
+    FailoverClaim switchover =
+        new FailoverClaim(
             new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
 
-    Failover failover = new Failover(switchover, world, world, world, world, world, time, PATIENCE);
-    assertThat(failover.carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    Failover failover = new Failover(switchover, world, world, world, world, world, time, STEP_TIMEOUTS);
+    assertThat(failover.resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("record [PROMOTE, REPOINT, PROVE]", "fence alpha", "promote beta");
@@ -93,8 +93,8 @@ final class FailoverFenceTest extends DeadPrimary {
     world.intents.add("FENCE alpha");
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(world.progress(claim(cluster))))
-        .isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(world.progress(claim(cluster))))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
   }
@@ -106,9 +106,9 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").silent = true;
     world.server("gamma").down = true;
 
-    assertThat(failover().carryOn(Progress.NONE))
+    assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(
-            new FailoverEnd.Suspended(
+            new FailoverResult.Suspended(
                 "the former primary may be fenced and could not be unfenced"));
     assertThat(world.log).contains("record [RESTORE, LIFT]");
   }
@@ -118,29 +118,29 @@ final class FailoverFenceTest extends DeadPrimary {
   void rollbackSkipsBrokenStandbyWhenPrimaryIsBack() throws InterruptedException {
     world.kept.put(cluster.node("gamma").id(), "host=alpha");
     world.server("gamma").down = true;
-    Progress begun = world.progress(claim(cluster));
+    FailoverProgress begun = world.progress(claim(cluster));
 
-    assertThat(failover().giveUp(begun, "proof-lost", "test reason"))
+    assertThat(failover().abort(begun, "proof-lost", "test reason"))
         .isEqualTo(
-            new FailoverEnd.Suspended(
+            new FailoverResult.Suspended(
                 "test reason; not every standby could be reattached; failed on standby gamma refuses connections"));
-    assertThat(failover().giveUp(begun, Failover.PRIMARY_BACK, "it is back"))
-        .isInstanceOf(FailoverEnd.Abandoned.class);
+    assertThat(failover().abort(begun, Failover.PRIMARY_BACK, "it is back"))
+        .isInstanceOf(FailoverResult.Abandoned.class);
   }
 
   @Test
   void rollbackWaitsForControlDatabase() throws InterruptedException {
     world.databaseDown = true;
 
-    assertThat(failover().giveUp(Progress.NONE, "primary-back", "it is back"))
-        .isEqualTo(new FailoverEnd.Suspended("the control database is down"));
+    assertThat(failover().abort(FailoverProgress.NONE, "primary-back", "it is back"))
+        .isEqualTo(new FailoverResult.Suspended("the control database is down"));
   }
 
   @Test
   void reportsStoppedPrimaryAsFenced() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("fenced: alpha refuses connections")
@@ -152,7 +152,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void quorumDoesNotFenceAsynchronousRoles() throws InterruptedException {
     cluster.exempt("ROLE app").maintenance("alpha");
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: these do not wait for a standby: ROLE app")
@@ -164,7 +164,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void quorumFencesRemoteWriteCommits() throws InterruptedException {
     cluster.exempt("ROLE batch (remote_write)").maintenance("alpha");
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).noneMatch(said -> said.startsWith("not fenced"));
   }
@@ -174,7 +174,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.exempt("ROLE batch (remote_write)").synchronous("").maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).anyMatch(said -> said.startsWith("fenced: alpha was made read-only"));
   }
@@ -186,7 +186,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.exempt("ROLE app").synchronous(synchronous).maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -198,7 +198,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void reportsNoFenceWithoutEvidence() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1).maintenance("alpha");
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: replication is asynchronous")
@@ -210,9 +210,9 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").down = false;
     world.server("gamma").down = true;
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isInstanceOf(FailoverEnd.Abandoned.class);
+    assertThat(end).isInstanceOf(FailoverResult.Abandoned.class);
     assertThat(world.log)
         .containsSubsequence("fence alpha", "record [RESTORE, LIFT]", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -222,14 +222,14 @@ final class FailoverFenceTest extends DeadPrimary {
   void rollbackRemovesFenceOfPreviousLeader() throws InterruptedException {
     world.intents.add("FENCE alpha");
 
-    FailoverEnd end =
-        failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    FailoverResult end =
+        failover().abort(world.progress(claim(cluster)), "primary-back", "it is back");
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
 
     world.server("alpha").down = false;
     world.server("alpha").fenced = true;
-    end = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
-    assertThat(end).isInstanceOf(FailoverEnd.Abandoned.class);
+    end = failover().abort(world.progress(claim(cluster)), "primary-back", "it is back");
+    assertThat(end).isInstanceOf(FailoverResult.Abandoned.class);
     assertThat(world.server("alpha").fenced).isFalse();
   }
 }

@@ -24,7 +24,7 @@ final class FailoverStateTest extends DeadPrimary {
     world.onCall("record PUBLISH beta", () -> world.databaseDown = true);
     Failover failover = failover();
 
-    assertThat(failover.carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover.resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(failover.state()).isEqualTo(FailoverState.PROMOTING);
     assertThat(world.log).containsSubsequence("record PUBLISH beta", "cancelled [gamma]");
   }

@@ -3,7 +3,7 @@ package org.failoverdashboard.core.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,9 +19,9 @@ final class FailoverTest extends DeadPrimary {
   void promotesMostAdvancedStandbyAndRepointsOthers() throws InterruptedException {
     world.server("gamma").position = 1010;
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+    assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
     assertThat(world.published).isEqualTo("gamma");
     assertThat(world.promotions).containsExactly("gamma");
     assertThat(world.server("beta").upstream).isEqualTo("host=gamma");
@@ -30,16 +30,16 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void reportsNewTopologyToMonitoring() throws InterruptedException {
-    failover().carryOn(Progress.NONE);
+    failover().resume(FailoverProgress.NONE);
 
     assertThat(world.witnessed).containsExactlyInAnyOrder("leads beta", "gamma streams from beta");
   }
 
   @Test
   void reportsPhasesInOrder() throws InterruptedException {
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(end).isInstanceOf(FailoverResult.Completed.class);
     assertThat(world.log)
         .containsSubsequence(
             "record CUT",
@@ -62,11 +62,11 @@ final class FailoverTest extends DeadPrimary {
   void reattachesStandbysWhenPromotionIsRefused() throws InterruptedException {
     world.server("gamma").down = true;
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
     assertThat(world.state).isEqualTo("ABANDONED");
@@ -75,7 +75,7 @@ final class FailoverTest extends DeadPrimary {
   /** Whoever has more than the new primary may hold the only copy of it otherwise. */
   @Test
   void recordsLosslessPromotion() throws InterruptedException {
-    failover().carryOn(Progress.NONE);
+    failover().resume(FailoverProgress.NONE);
     assertThat(world.publishedWhole).isTrue();
   }
 
@@ -83,7 +83,7 @@ final class FailoverTest extends DeadPrimary {
   void doesNotRecordRiskyPromotionAsLossless() throws InterruptedException {
     world.publishedWhole = true;
     cluster.maintenance("gamma").maxLossBytes(1);
-    failover().carryOn(Progress.NONE);
+    failover().resume(FailoverProgress.NONE);
     assertThat(world.publishedWhole).isFalse();
   }
 
@@ -91,7 +91,7 @@ final class FailoverTest extends DeadPrimary {
   void skipsNodeInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
   }
@@ -105,10 +105,10 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").database = ofThisDatabase ? "db" : "another";
     cluster.maxLossBytes(1);
 
-    FailoverEnd end = failover().begin(Failover.ask(cluster.electorate(), world, world));
+    FailoverResult end = failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
 
     assertThat(end)
-        .isInstanceOf(ofThisDatabase ? FailoverEnd.Abandoned.class : FailoverEnd.Completed.class);
+        .isInstanceOf(ofThisDatabase ? FailoverResult.Abandoned.class : FailoverResult.Completed.class);
     if (ofThisDatabase) {
       assertThat(world.log).containsExactly("record ABANDONED");
     }
@@ -119,9 +119,9 @@ final class FailoverTest extends DeadPrimary {
   void readsUpstreamsOnceExceptInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    FailoverEnd end = failover().begin(Failover.ask(cluster.electorate(), world, world));
+    FailoverResult end = failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
 
-    assertThat(end).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(end).isInstanceOf(FailoverResult.Completed.class);
     assertThat(world.asked).containsExactly("beta");
   }
 
@@ -132,8 +132,8 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").database = "another";
     world.server("gamma").position = 2_000;
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.log).contains("failed CUT gamma").doesNotContain("cut gamma", "follow gamma");
@@ -146,8 +146,8 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").upstream = "host=elsewhere";
     world.promoting = cluster.node("beta").id();
 
-    assertThat(failover().carryOn(world.progress(claim(cluster))))
-        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(failover().resume(world.progress(claim(cluster))))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.server("gamma").upstream).isEqualTo("host=elsewhere");
     assertThat(world.log).contains("failed REPOINT gamma");
   }
@@ -158,8 +158,8 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").database = "another";
     world.server("gamma").upstream = "host=elsewhere";
 
-    assertThat(failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back"))
-        .isInstanceOf(FailoverEnd.Abandoned.class);
+    assertThat(failover().abort(world.progress(claim(cluster)), "primary-back", "it is back"))
+        .isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.server("gamma").upstream).isEqualTo("host=elsewhere");
@@ -172,9 +172,9 @@ final class FailoverTest extends DeadPrimary {
     world.server("beta").database = "another";
     world.promoting = cluster.node("beta").id();
 
-    assertThat(failover().carryOn(world.progress(claim(cluster))))
+    assertThat(failover().resume(world.progress(claim(cluster))))
         .isInstanceOfSatisfying(
-            FailoverEnd.Suspended.class,
+            FailoverResult.Suspended.class,
             it ->
                 assertThat(it.reason())
                     .contains("beta has a different system identifier than alpha"));
@@ -195,7 +195,7 @@ final class FailoverTest extends DeadPrimary {
     world.lastUpstream = last;
     world.server("gamma").down = true;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Abandoned.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.server("beta").upstream).isEqualTo(given);
   }
@@ -213,7 +213,7 @@ final class FailoverTest extends DeadPrimary {
     cluster.maxLossBytes(1);
     world.onCall("cut gamma", () -> world.server("gamma").down = true);
 
-    failover().carryOn(Progress.NONE);
+    failover().resume(FailoverProgress.NONE);
 
     assertThat(world.log).contains("failed CUT gamma");
   }
@@ -222,9 +222,9 @@ final class FailoverTest extends DeadPrimary {
   @Test
   void firstWriteDoesNotWaitForDelayedStandby() throws InterruptedException {
     world.server("gamma").heldUpBy =
-        Recovery.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h").heldUpBy();
+        ReplayProgress.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h").heldUpBy();
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "awaiting beta", "published beta", "prove beta");
@@ -234,9 +234,9 @@ final class FailoverTest extends DeadPrimary {
   void publishesPrimaryWhenFirstWriteTimesOut() throws InterruptedException {
     world.standbysAcknowledge = false;
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.log)
         .containsSubsequence(
             "prove beta", "prove beta locally", "awaiting beta", "published beta", "prove beta")
@@ -245,9 +245,9 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void localWriteDoesNotCountAsAcknowledged() throws InterruptedException {
-    world.acknowledged = Servers.Proof.LOCAL;
+    world.acknowledged = NodeOperations.WriteDurability.LOCAL;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta", "prove beta locally", "awaiting beta")
@@ -258,9 +258,9 @@ final class FailoverTest extends DeadPrimary {
   @Test
   void localWriteSufficesWithAsynchronousReplication() throws InterruptedException {
     cluster.synchronous("ANY 1 (alpha, beta)");
-    world.local = Servers.Proof.ACKNOWLEDGED;
+    world.local = NodeOperations.WriteDurability.ACKNOWLEDGED;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "writable beta", "streaming again")
@@ -272,7 +272,7 @@ final class FailoverTest extends DeadPrimary {
     world.standbysAcknowledge = false;
     world.onCall("record PUBLISH beta", () -> world.standbysAcknowledge = true);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It checks by itself, at every effect, that the effect's intent is recorded.
  */
-class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
+class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, FailoverListener, FailoverAdvisor {
   /** The leader's process ends here. */
   static final class LeaderDied extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -86,11 +86,11 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   boolean standbysAcknowledge = true;
 
   /** What a write that waits for the standbys is answered with, and one that does not. */
-  Proof acknowledged = Proof.ACKNOWLEDGED;
+  WriteDurability acknowledged = WriteDurability.ACKNOWLEDGED;
 
-  Proof local = Proof.LOCAL;
+  WriteDurability local = WriteDurability.LOCAL;
   boolean deathIsProved = true;
-  @Nullable Veto objection;
+  @Nullable GuardVeto objection;
   Runnable afterIntent = () -> {};
   boolean databaseDown;
 
@@ -130,45 +130,45 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
     log.add(what);
   }
 
-  Server up(Node node) throws ServerException {
+  Server up(Node node) throws NodeOperationException {
     Server server = server(node.name());
     if (server.down) {
-      throw new ServerException(true, node.name() + " refuses connections");
+      throw new NodeOperationException(true, node.name() + " refuses connections");
     }
     if (server.silent) {
-      throw new ServerException(false, node.name() + " does not answer");
+      throw new NodeOperationException(false, node.name() + " does not answer");
     }
     return server;
   }
 
-  void requireIntent(Step step, Node node) {
+  void requireIntent(FailoverStep step, Node node) {
     if (!intents.contains(step + " " + node.name())) {
       throw new AssertionError("no recorded intent of " + step + " on " + node.name());
     }
   }
 
   @Override
-  public Upstream upstream(Node standby) throws ServerException {
+  public Upstream upstream(Node standby) throws NodeOperationException {
     asked.add(standby.name());
     Server server = up(standby);
     return new Upstream(server.upstream, server.database, server.manager);
   }
 
   @Override
-  public Reading cut(Node standby, Duration patience) throws ServerException {
+  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException {
     call("cut " + standby.name());
-    requireIntent(Step.CUT, standby);
+    requireIntent(FailoverStep.CUT, standby);
     Server server = up(standby);
     if (server.diskFull) {
-      throw new ServerException(false, standby.name() + ": No space left on device");
+      throw new NodeOperationException(false, standby.name() + ": No space left on device");
     }
     server.upstream = "";
-    return new Reading(
+    return new StandbyPosition(
         standby,
         new Lsn(server.position),
         server.timeline,
         false,
-        Reading.Extent.WHOLE,
+        StandbyPosition.Extent.WHOLE,
         server.heldUpBy,
         server.receivesFrom);
   }
@@ -180,31 +180,31 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   Duration waitedToSettle = Duration.ZERO;
 
   @Override
-  public Reading pauseReplication(Node standby, Duration timeout) throws ServerException {
+  public StandbyPosition pauseReplication(Node standby, Duration timeout) throws NodeOperationException {
     call("pause " + standby.name());
-    requireIntent(Step.CUT, standby);
+    requireIntent(FailoverStep.CUT, standby);
     Server server = up(standby);
-    return new Reading(standby, new Lsn(server.position), server.timeline, true);
+    return new StandbyPosition(standby, new Lsn(server.position), server.timeline, true);
   }
 
   @Override
-  public Reading settled(Reading cut, Duration patience) {
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
     waitedToSettle = waitedToSettle.plus(patience);
     return heldUpForAMoment
-        ? new Reading(cut.node(), cut.position(), cut.timeline(), cut.replayPaused())
+        ? new StandbyPosition(cut.node(), cut.position(), cut.timeline(), cut.replayPaused())
         : cut;
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience) throws ServerException {
+  public Promoted promote(Node standby, Duration patience) throws NodeOperationException {
     call("promote " + standby.name());
-    requireIntent(Step.PROMOTE, standby);
+    requireIntent(FailoverStep.PROMOTE, standby);
     Server server = up(standby);
     if (!server.primary && !server.upstream.isEmpty()) {
-      throw new ServerException(false, "has an upstream");
+      throw new NodeOperationException(false, "has an upstream");
     }
     if (server.heldUp) {
-      throw new RecoveryException("it is held up");
+      throw new PromotionTimeoutException("it is held up");
     }
     if (!server.primary) {
       promotions.add(standby.name());
@@ -215,99 +215,99 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   }
 
   @Override
-  public Proof prove(Node primary, boolean standbys, Duration patience) throws ServerException {
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) throws NodeOperationException {
     call("prove " + primary.name() + (standbys ? "" : " locally"));
-    requireIntent(Step.PROVE, primary);
+    requireIntent(FailoverStep.PROVE, primary);
     up(primary);
     if (standbys && !standbysAcknowledge) {
-      throw new ServerException(false, "the commit waits");
+      throw new NodeOperationException(false, "the commit waits");
     }
     return standbys ? acknowledged : local;
   }
 
   @Override
-  public void follow(Node standby, String upstream, Node primary, int after, Duration patience)
-      throws ServerException {
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+      throws NodeOperationException {
     call("follow " + standby.name());
-    requireIntent(Step.REPOINT, standby);
+    requireIntent(FailoverStep.REPOINT, standby);
     Server server = up(standby);
     server.upstream = "host=" + primary.name();
   }
 
   @Override
-  public int fence(Node node) throws ServerException {
+  public int fence(Node node) throws NodeOperationException {
     call("fence " + node.name());
-    requireIntent(Step.FENCE, node);
+    requireIntent(FailoverStep.FENCE, node);
     up(node).fenced = true;
     return 3;
   }
 
   @Override
-  public boolean fenceInRecovery(Node standby) throws ServerException {
+  public boolean fenceInRecovery(Node standby) throws NodeOperationException {
     fence(standby);
     return server(standby.name()).heldUp;
   }
 
   @Override
-  public void unfence(Node node) throws ServerException {
+  public void unfence(Node node) throws NodeOperationException {
     call("lift " + node.name());
-    requireIntent(Step.LIFT, node);
+    requireIntent(FailoverStep.LIFT, node);
     up(node).fenced = false;
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws ServerException {
+  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
     throw new AssertionError("no failover quiesces a primary");
   }
 
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) throws ServerException {
+  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
     throw new AssertionError("no failover ends what a primary sends");
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws ServerException {
+  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws NodeOperationException {
     throw new AssertionError("no failover waits for a standby");
   }
 
   @Override
-  public void release(Node primary, long term) throws ServerException {
+  public void release(Node primary, long term) throws NodeOperationException {
     throw new AssertionError("no failover releases a primary");
   }
 
   @Override
-  public void await(Node primary, String before, String names) throws ServerException {
+  public void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException {
     throw new AssertionError("no failover changes for whom a primary waits");
   }
 
   @Override
-  public void restore(Node standby, String upstream) throws ServerException {
+  public void reattach(Node standby, String upstream) throws NodeOperationException {
     call("restore " + standby.name());
-    requireIntent(Step.RESTORE, standby);
+    requireIntent(FailoverStep.RESTORE, standby);
     up(standby).upstream = upstream;
   }
 
-  private void recorded(String what) throws LedgerException {
+  private void recorded(String what) throws FailoverLogException {
     call("record " + what);
     if (databaseDown) {
-      throw new LedgerException(LedgerException.Kind.UNAVAILABLE, "the control database is down");
+      throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
     }
     if (!leading || !state.equals("RUNNING")) {
-      throw new LedgerException(LedgerException.Kind.NOT_LEADING, "another observer leads");
+      throw new FailoverLogException(FailoverLogException.Kind.NOT_LEADING, "another observer leads");
     }
   }
 
   @Override
-  public void intend(Claim claim, Map<Step, List<Node>> steps) throws LedgerException {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
     recorded(new TreeMap<>(steps).keySet().toString());
     steps.forEach((step, nodes) -> nodes.forEach(node -> intents.add(step + " " + node.name())));
-    if (steps.containsKey(Step.PROMOTE)) {
-      promoting = steps.get(Step.PROMOTE).getFirst().id();
+    if (steps.containsKey(FailoverStep.PROMOTE)) {
+      promoting = steps.get(FailoverStep.PROMOTE).getFirst().id();
     }
   }
 
   @Override
-  public void intendCut(Claim claim, Map<Node, String> upstreams) throws LedgerException {
+  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException {
     recorded("CUT");
     upstreams.forEach((node, upstream) -> {
       intents.add("CUT " + node.name());
@@ -321,30 +321,30 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   }
 
   @Override
-  public Progress progress(Claim claim) {
-    return new Progress(promoting, intents.contains("FENCE alpha"), kept);
+  public FailoverProgress progress(FailoverClaim claim) {
+    return new FailoverProgress(promoting, intents.contains("FENCE alpha"), kept);
   }
 
   @Override
-  public void publish(Claim claim, Node primary, boolean nothingLost) throws LedgerException {
+  public void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException {
     recorded("PUBLISH " + primary.name());
     published = primary.name();
     publishedWhole = nothingLost;
   }
 
   @Override
-  public void awaitsStandby(Claim claim) throws LedgerException {
+  public void awaitsStandby(FailoverClaim claim) throws FailoverLogException {
     recorded("AWAITS STANDBY");
   }
 
   @Override
-  public void completed(Claim claim) throws LedgerException {
+  public void completed(FailoverClaim claim) throws FailoverLogException {
     recorded("COMPLETED");
     state = "COMPLETED";
   }
 
   @Override
-  public void abandoned(Claim claim, String reason) throws LedgerException {
+  public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
     recorded("ABANDONED");
     state = "ABANDONED";
   }
@@ -355,7 +355,7 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
     for (Node node : nodes) {
       try {
         done.put(node, Objects.requireNonNull(task.with(node)));
-      } catch (ServerException missing) {
+      } catch (NodeOperationException missing) {
         log.add("missing " + node.name());
       } catch (InterruptedException impossible) {
         throw new AssertionError(impossible);
@@ -375,40 +375,40 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   }
 
   @Override
-  public void intended(Step step, Collection<Node> nodes) {
+  public void intended(FailoverStep step, Collection<Node> nodes) {
     told.add(step + " " + nodes.stream().map(Node::name).toList());
-    if (step == Step.PROMOTE) {
+    if (step == FailoverStep.PROMOTE) {
       afterIntent.run();
     }
   }
 
   @Override
-  public Optional<Veto> objection(Electorate electorate) {
+  public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
     return Optional.ofNullable(objection);
   }
 
   @Override
-  public boolean leading() {
+  public boolean isLeader() {
     return leading;
   }
 
   @Override
-  public boolean dead(Node promoted) {
+  public boolean isProvenDead(Node promoted) {
     return deathIsProved && server(promoted.name()).down;
   }
 
   @Override
-  public void leads(Node promoted) {
+  public void onWritable(Node promoted) {
     witnessed.add("leads " + promoted.name());
   }
 
   @Override
-  public void streams(Node standby, Node promoted) {
+  public void onStreaming(Node standby, Node promoted) {
     witnessed.add(standby.name() + " streams from " + promoted.name());
   }
 
   @Override
-  public void failed(Step step, Node node, String reason) {
+  public void failed(FailoverStep step, Node node, String reason) {
     log.add("failed " + step + " " + node.name());
   }
 
@@ -428,7 +428,7 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   }
 
   @Override
-  public void promoted(Node node, Promoted promoted, @Nullable Loss loss) {
+  public void promoted(Node node, Promoted promoted, @Nullable DataLoss loss) {
     log.add("promoted " + node.name());
   }
 

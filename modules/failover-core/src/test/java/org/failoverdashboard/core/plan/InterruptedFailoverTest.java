@@ -3,16 +3,16 @@ package org.failoverdashboard.core.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.junit.jupiter.api.Test;
 
 /** Intents grow old, proof is lost, leaders die. */
 final class InterruptedFailoverTest extends DeadPrimary {
   @Test
   void renewsIntentsOlderThanOneSecond() throws InterruptedException {
-    world.afterIntent = () -> time.sleep(PATIENCE.intent());
+    world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent());
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).containsSubsequence("record [PROMOTE]", "promote beta");
   }
@@ -21,9 +21,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void doesNotRenewRecentIntents() throws InterruptedException {
     time.step = Duration.ZERO;
     world.server("alpha").down = false;
-    world.afterIntent = () -> time.sleep(PATIENCE.intent().minusNanos(1));
+    world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent().minusNanos(1));
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).doesNotContain("record [PROMOTE]");
   }
@@ -32,7 +32,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void doesNothingAfterLosingLeadership() throws InterruptedException {
     world.leading = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -40,11 +40,11 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void doesNotActOnSlowlyRecordedIntent() throws InterruptedException {
-    time.step = PATIENCE.intent();
+    time.step = STEP_TIMEOUTS.intent();
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
   }
 
@@ -53,9 +53,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("beta").upstream = "host=gamma";
     world.promoting = cluster.node("beta").id();
 
-    FailoverEnd end = failover().carryOn(world.progress(claim(cluster)));
+    FailoverResult end = failover().resume(world.progress(claim(cluster)));
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.promotions).isEmpty();
   }
 
@@ -64,10 +64,10 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("beta").upstream = "";
     world.kept.put(cluster.node("beta").id(), "host=alpha");
 
-    FailoverEnd end =
-        failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
+    FailoverResult end =
+        failover().abort(world.progress(claim(cluster)), "primary-back", "it is back");
 
-    assertThat(end).isEqualTo(new FailoverEnd.Abandoned("primary-back", "it is back"));
+    assertThat(end).isEqualTo(new FailoverResult.Abandoned("primary-back", "it is back"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
   }
 
@@ -77,9 +77,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.standbysAcknowledge = false;
 
-    FailoverEnd end = failover().carryOn(Progress.NONE);
+    FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.published).isEqualTo("beta");
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "record AWAITS STANDBY", "awaiting beta")
@@ -88,16 +88,16 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void continuesWithoutProofWhenQuorumIsDetached() throws InterruptedException {
-    assertThat(failover().carryOnUnproved(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
   }
 
   @Test
   void rollsBackWithoutProofOrQuorum() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().carryOnUnproved(Progress.NONE))
+    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -108,18 +108,18 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void rollsBackWithoutProofWhenRoleIsAsynchronous() throws InterruptedException {
     cluster.exempt("ROLE app");
 
-    assertThat(failover().carryOnUnproved(Progress.NONE))
+    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
     assertThat(world.promotions).isEmpty();
   }
 
   @Test
   void vetoAfterDetachPreventsPromotion() throws InterruptedException {
-    world.objection = new Veto("paused", "the cluster is paused", "resume it");
+    world.objection = new GuardVeto("paused", "the cluster is paused", "resume it");
 
-    assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Abandoned("vetoed", "the cluster is paused"));
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Abandoned("vetoed", "the cluster is paused"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
   }
@@ -133,7 +133,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
           world.leading = false;
         };
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.log).doesNotContain("promote beta", "follow gamma");
@@ -144,7 +144,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void suspendedLeaderRenewsIntent() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(
@@ -165,7 +165,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
         interrupted.diesBeforeCall = Integer.MAX_VALUE;
 
         if (interrupted.state.equals("RUNNING")) {
-          failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
+          failover(interrupted).resume(interrupted.progress(claim(cluster)));
         }
 
         String deaths = "died before call %d, then after %d more".formatted(first, second);
@@ -178,7 +178,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   private void carriesOnOrDies(FakeWorld interrupted) throws InterruptedException {
     try {
-      failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
+      failover(interrupted).resume(interrupted.progress(claim(cluster)));
     } catch (FakeWorld.LeaderDied died) {
       assertThat(interrupted.state).isEqualTo("RUNNING");
     }
@@ -194,9 +194,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
       diesOn(interrupted);
       interrupted.diesBeforeCall = Integer.MAX_VALUE;
 
-      FailoverEnd end = failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
+      FailoverResult end = failover(interrupted).resume(interrupted.progress(claim(cluster)));
 
-      assertThat(end).as("died before call %d", death).isInstanceOf(FailoverEnd.Completed.class);
+      assertThat(end).as("died before call %d", death).isInstanceOf(FailoverResult.Completed.class);
       assertThat(interrupted.promotions).as("died before call %d", death).containsExactly("beta");
       assertThat(interrupted.server("gamma").upstream).isEqualTo("host=beta");
     }
@@ -214,22 +214,22 @@ final class InterruptedFailoverTest extends DeadPrimary {
       interrupted.databaseDown = true;
       int promotedBefore = interrupted.promotions.size();
 
-      FailoverEnd end = failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
+      FailoverResult end = failover(interrupted).resume(interrupted.progress(claim(cluster)));
 
-      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverEnd.Suspended.class);
+      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverResult.Suspended.class);
       assertThat(interrupted.promotions).hasSize(promotedBefore);
     }
   }
 
   private int callsOfAWholeFailover() throws InterruptedException {
     FakeWorld whole = new FakeWorld(cluster);
-    assertThat(failover(whole).carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover(whole).resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
     return whole.calls;
   }
 
   private void diesOn(FakeWorld interrupted) throws InterruptedException {
     try {
-      FailoverEnd end = failover(interrupted).carryOn(Progress.NONE);
+      FailoverResult end = failover(interrupted).resume(FailoverProgress.NONE);
       throw new AssertionError("the leader outlived its death: " + end);
     } catch (FakeWorld.LeaderDied died) {
       assertThat(interrupted.state).isEqualTo("RUNNING");

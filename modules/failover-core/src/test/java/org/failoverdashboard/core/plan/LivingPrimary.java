@@ -10,11 +10,11 @@ abstract class LivingPrimary {
   final FakeTime time = new FakeTime();
 
   Switchover switchover() {
-    Claim claim =
-        new Claim(
+    FailoverClaim claim =
+        new FailoverClaim(
             new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
     Failover failover =
-        new Failover(claim, world, world, world, world, world, time, Patience.DEFAULT);
+        new Failover(claim, world, world, world, world, world, time, StepTimeouts.DEFAULT);
     return new Switchover(claim, cluster.node("beta"), world, world, failover, time);
   }
 }

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.api.Step;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
  * <p>It checks by itself that never two servers take writes, and that whoever is promoted holds
  * everything that was acknowledged.
  */
-final class LivingWorld extends FakeWorld implements SwitchoverReport {
+final class LivingWorld extends FakeWorld implements SwitchoverListener {
   /**
    * How far beta trails behind while it streams; a commit is acknowledged once one of them has it.
    */
@@ -87,37 +87,37 @@ final class LivingWorld extends FakeWorld implements SwitchoverReport {
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws ServerException {
+  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
     call("quiesce " + primary.name());
-    requireIntent(Step.QUIESCE, primary);
+    requireIntent(FailoverStep.QUIESCE, primary);
     Server server = up(primary);
     if (writersStay) {
-      throw new ServerException(false, "sessions are left on " + primary.name());
+      throw new NodeOperationException(false, "sessions are left on " + primary.name());
     }
     readOnly = true;
     return new Lsn(server.position);
   }
 
   @Override
-  public Reading cut(Node standby, Duration patience) throws ServerException {
-    Reading cut = super.cut(standby, patience);
+  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException {
+    StandbyPosition cut = super.detach(standby, patience);
     if (insists && standby.name().equals("beta")) {
-      throw new ServerException(false, "a client keeps writing on alpha");
+      throw new NodeOperationException(false, "a client keeps writing on alpha");
     }
     return cut;
   }
 
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) throws ServerException {
+  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
     call("end senders of " + primary.name());
-    requireIntent(Step.QUIESCE, primary);
+    requireIntent(FailoverStep.QUIESCE, primary);
     up(primary);
     receivers.forEach(name -> server(name).receivesFrom = null);
     return receivers.size();
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws ServerException {
+  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws NodeOperationException {
     call("catch up " + standby.name());
     Server server = up(standby);
     if (!targetStuck) {
@@ -127,15 +127,15 @@ final class LivingWorld extends FakeWorld implements SwitchoverReport {
   }
 
   @Override
-  public void release(Node primary, long term) throws ServerException {
+  public void release(Node primary, long term) throws NodeOperationException {
     call("release " + primary.name());
-    requireIntent(Step.RELEASE, primary);
+    requireIntent(FailoverStep.RELEASE, primary);
     up(primary);
     readOnly = false;
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience) throws ServerException {
+  public Promoted promote(Node standby, Duration patience) throws NodeOperationException {
     if (server(standby.name()).position < acknowledged) {
       throw new AssertionError(standby.name() + " lacks what was acknowledged");
     }
@@ -144,11 +144,11 @@ final class LivingWorld extends FakeWorld implements SwitchoverReport {
   }
 
   @Override
-  public void intend(Claim claim, Map<Step, List<Node>> steps) throws LedgerException {
-    if (steps.containsKey(Step.RELEASE) && promoting != null) {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+    if (steps.containsKey(FailoverStep.RELEASE) && promoting != null) {
       throw new AssertionError("a primary is released although a promotion was intended");
     }
-    super.intend(claim, steps);
+    super.recordIntent(claim, steps);
   }
 
   @Override

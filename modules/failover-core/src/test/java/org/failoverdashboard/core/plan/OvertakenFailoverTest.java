@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** An earlier leader cut both standbys, and by now somebody else is the primary, or decides. */
 final class OvertakenFailoverTest extends DeadPrimary {
   private final Node beta = cluster.node("beta");
-  private final Progress begun;
+  private final FailoverProgress begun;
 
   OvertakenFailoverTest() {
     for (String name : List.of("beta", "gamma")) {
@@ -23,8 +23,8 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void yieldingReattachesWithoutWaitingForStandbys() throws InterruptedException {
     world.server("gamma").down = true;
 
-    assertThat(failover().giveWay(begun, "by-hand", "somebody was promoted"))
-        .isEqualTo(new FailoverEnd.Abandoned("by-hand", "somebody was promoted"));
+    assertThat(failover().yieldToExternalPromotion(begun, "by-hand", "somebody was promoted"))
+        .isEqualTo(new FailoverResult.Abandoned("by-hand", "somebody was promoted"));
 
     assertThat(world.told).containsExactly("RESTORE [beta, gamma]");
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
@@ -34,7 +34,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void fencesCandidateBeforeReattachingStandbys() throws InterruptedException {
     world.server("beta").heldUp = true;
 
-    assertThat(failover().holdBack(begun, beta)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover().cancelPromotion(begun, beta)).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.told).containsExactly("FENCE [beta]", "RESTORE [beta, gamma]");
     assertThat(world.log).containsSubsequence("fence beta", "restore beta", "restore gamma");
@@ -44,7 +44,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void doesNotRollBackWhileCandidateMayBePromoted() throws InterruptedException {
     world.server("beta").silent = true;
 
-    assertThat(failover().holdBack(begun, beta)).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(failover().cancelPromotion(begun, beta)).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.server("gamma").upstream).isEmpty();
   }
@@ -53,9 +53,9 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void doesNotHandOverWhileCandidateMayBePromoted() throws InterruptedException {
     world.server("beta").silent = true;
 
-    assertThat(failover().leave(beta, Failover.MANAGED, "Patroni decides"))
+    assertThat(failover().abandonWithoutRollback(beta, Failover.MANAGED, "Patroni decides"))
         .isEqualTo(
-            new FailoverEnd.Suspended(
+            new FailoverResult.Suspended(
                 "beta was selected for promotion and may have been promoted"));
 
     assertThat(world.state).isEqualTo("RUNNING");
@@ -66,8 +66,8 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void rollbackWaitsUntilCandidateIsUnfenced() throws InterruptedException {
     world.server("beta").silent = true;
 
-    assertThat(failover().giveUp(begun, beta, Failover.PRIMARY_BACK, "it is back"))
-        .isEqualTo(new FailoverEnd.Suspended("beta does not answer"));
+    assertThat(failover().abort(begun, beta, Failover.PRIMARY_BACK, "it is back"))
+        .isEqualTo(new FailoverResult.Suspended("beta does not answer"));
 
     assertThat(world.state).isEqualTo("RUNNING");
   }
@@ -78,10 +78,10 @@ final class OvertakenFailoverTest extends DeadPrimary {
 
     assertThat(
             List.of(
-                failover().giveWay(begun, "by-hand", "somebody was promoted"),
-                failover().holdBack(begun, beta),
-                failover().leave(beta, Failover.MANAGED, "Patroni decides")))
-        .containsOnly(new FailoverEnd.Suspended("the control database is down"));
+                failover().yieldToExternalPromotion(begun, "by-hand", "somebody was promoted"),
+                failover().cancelPromotion(begun, beta),
+                failover().abandonWithoutRollback(beta, Failover.MANAGED, "Patroni decides")))
+        .containsOnly(new FailoverResult.Suspended("the control database is down"));
 
     assertThat(world.log).allMatch(call -> call.startsWith("record "));
   }

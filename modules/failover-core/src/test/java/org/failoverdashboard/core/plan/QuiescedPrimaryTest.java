@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QuiescedPrimaryTest extends LivingPrimary {
   @Test
   void doesNotFencePrimaryBeforeTargetIsPublished() throws InterruptedException {
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("published beta", "fence alpha")
@@ -24,7 +24,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     world.onCall(lostAt, () -> world.databaseDown = true);
 
     assertThat(switchover().begin())
-        .isEqualTo(new FailoverEnd.Suspended("the control database is down"));
+        .isEqualTo(new FailoverResult.Suspended("the control database is down"));
 
     assertThat(world.alphaTakesWrites()).isFalse();
     assertThat(world.log).doesNotContain("restore beta", "restore gamma");
@@ -36,7 +36,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
     world.onCall("restore beta", () -> world.leading = false);
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.alphaTakesWrites()).isFalse();
   }
@@ -46,11 +46,11 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     world.onCall(
         "catch up beta",
         () -> {
-          time.sleep(Patience.DEFAULT.intent());
+          time.sleep(StepTimeouts.DEFAULT.intent());
           world.databaseDown = true;
         });
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log)
         .endsWith(
@@ -62,7 +62,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     world.targetStuck = true;
     world.onCall("release alpha", () -> world.server("alpha").silent = true);
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log).contains("failed RELEASE alpha").doesNotContain("released alpha");
   }
@@ -71,7 +71,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   void nextLeaderReportsRelease() throws InterruptedException {
     world.readOnly = true;
 
-    assertThat(switchover().carryOn(Progress.NONE, null)).isInstanceOf(FailoverEnd.Abandoned.class);
+    assertThat(switchover().resume(FailoverProgress.NONE, null)).isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.told).containsExactly("RELEASE [alpha]");
     assertThat(world.alphaTakesWrites()).isTrue();

@@ -13,7 +13,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
     world.onCall("record CUT", () -> world.server("beta").silent = false);
 
     assertThat(switchover().begin())
-        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "beta did not respond"));
+        .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta did not respond"));
   }
 
   @Test
@@ -23,7 +23,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
     world.onCall(
         "catch up beta", () -> world.onCall("catch up beta", () -> world.targetStuck = false));
 
-    assertThat(switchover().begin()).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(switchover().begin()).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
   }
 
   /** Nobody can write meanwhile. */
@@ -31,7 +31,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void waitsThreeSecondsForBlockedTarget() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Abandoned.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.waitedToSettle).isEqualTo(Duration.ofSeconds(3));
   }
@@ -42,7 +42,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
     world.server("beta").heldUpBy = "its restore_command is running";
     world.onCall("cut beta", () -> world.databaseDown = true);
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.waitedToSettle).isZero();
     assertThat(world.alphaTakesWrites()).isTrue();
@@ -54,13 +54,13 @@ final class SwitchoverTargetTest extends LivingPrimary {
 
     assertThat(switchover().begin())
         .isEqualTo(
-            new FailoverEnd.Abandoned(
+            new FailoverResult.Abandoned(
                 "target-lost", "beta still receives WAL from alpha:5432 after it was detached"));
   }
 
   @Test
   void recordsLosslessSwitchover() throws InterruptedException {
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.publishedWhole).isTrue();
   }
@@ -70,7 +70,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void doesNotRecordLosslessWithAsynchronousRoles() throws InterruptedException {
     cluster.exempt("ROLE app");
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.publishedWhole).isFalse();
   }

@@ -14,9 +14,9 @@ class SwitchoverTest {
 
   @Test
   void promotesTargetAndRepointsOthers() throws InterruptedException {
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
-    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+    assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.published).isEqualTo("beta");
     assertThat(world.promotions).containsExactly("beta");
     assertThat(world.server("gamma").upstream).isEqualTo("host=beta");
@@ -26,7 +26,7 @@ class SwitchoverTest {
 
   @Test
   void runsStepsInOrder() throws InterruptedException {
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(
@@ -50,11 +50,11 @@ class SwitchoverTest {
   void releasesPrimaryWhenTargetDoesNotCatchUp() throws InterruptedException {
     world.targetStuck = true;
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
     assertRestored(world, "");
     assertThat(world.log).contains("released alpha", "failed QUIESCE beta");
     assertThat(world.told).contains("RELEASE [alpha]");
@@ -64,10 +64,10 @@ class SwitchoverTest {
   void abandonsWhenQuiesceFails() throws InterruptedException {
     world.writersStay = true;
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
     assertThat(end)
-        .isEqualTo(new FailoverEnd.Abandoned("not-quiesced", "sessions are left on alpha"));
+        .isEqualTo(new FailoverResult.Abandoned("not-quiesced", "sessions are left on alpha"));
     assertRestored(world, "");
     assertThat(world.log).doesNotContain("catch up beta");
   }
@@ -78,10 +78,10 @@ class SwitchoverTest {
     world.onCall(
         "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersStay = true));
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
     assertThat(end)
-        .isEqualTo(new FailoverEnd.Abandoned("not-quiesced", "sessions are left on alpha"));
+        .isEqualTo(new FailoverResult.Abandoned("not-quiesced", "sessions are left on alpha"));
     assertRestored(world, "");
     assertThat(world.log).contains("quiesced alpha").doesNotContain("catch up beta");
   }
@@ -90,11 +90,11 @@ class SwitchoverTest {
   void doesNotPromoteTargetDetachedTooEarly() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").position -= 1_000);
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
     assertThat(end)
         .isEqualTo(
-            new FailoverEnd.Abandoned(
+            new FailoverResult.Abandoned(
                 "target-lost",
                 "beta was detached at 0/00000028, but the WAL of alpha ends at 0/00000410"));
     assertThat(world.promotions).isEmpty();
@@ -106,7 +106,7 @@ class SwitchoverTest {
     world.insists = true;
 
     assertThat(switchover(world).begin())
-        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "a client keeps writing on alpha"));
+        .isEqualTo(new FailoverResult.Abandoned("target-lost", "a client keeps writing on alpha"));
 
     assertRestored(world, "");
   }
@@ -117,7 +117,7 @@ class SwitchoverTest {
 
     assertThat(switchover(world).begin())
         .isEqualTo(
-            new FailoverEnd.Abandoned("target-lost", "beta is on timeline 2, and alpha on 1"));
+            new FailoverResult.Abandoned("target-lost", "beta is on timeline 2, and alpha on 1"));
 
     assertThat(world.promotions).isEmpty();
   }
@@ -127,11 +127,11 @@ class SwitchoverTest {
   void abandonsWhenTargetDiesBeforeDetach() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("beta").down = true);
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
     assertRestored(world, "");
     assertThat(world.log).contains("restore gamma").doesNotContain("restore beta");
   }
@@ -140,9 +140,9 @@ class SwitchoverTest {
   void doesNotWaitForUnresponsiveTarget() throws InterruptedException {
     world.server("beta").down = true;
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
-    assertThat(end).isEqualTo(new FailoverEnd.Abandoned("target-lost", "beta refuses connections"));
+    assertThat(end).isEqualTo(new FailoverResult.Abandoned("target-lost", "beta refuses connections"));
     assertThat(world.log).doesNotContain("quiesce alpha");
     assertThat(world.alphaTakesWrites()).isTrue();
   }
@@ -150,7 +150,7 @@ class SwitchoverTest {
   /** A primary that nobody writes to still writes WAL of its own. */
   @Test
   void readsFinalPositionAfterDetachingOthers() throws InterruptedException {
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("cut gamma", "quiesce alpha", "catch up beta", "cut beta");
@@ -162,7 +162,7 @@ class SwitchoverTest {
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
     world.busyWithItself = true;
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("gamma").position).isLessThanOrEqualTo(world.fork);
     assertThat(world.log).containsSubsequence("end senders of alpha", "quiesce alpha", "cut beta");
@@ -172,9 +172,9 @@ class SwitchoverTest {
   void releasesPrimaryWhenTargetDiesDuringDetach() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").down = true);
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.alphaTakesWrites()).isTrue();
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -187,12 +187,12 @@ class SwitchoverTest {
     world.onCall("catch up beta", () -> world.server("alpha").down = true);
     world.targetStuck = true;
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.state).isEqualTo("RUNNING");
-    assertThat(failover(world).carryOn(world.progress(claim())))
-        .isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(failover(world).resume(world.progress(claim())))
+        .isInstanceOf(FailoverResult.Completed.class);
     assertThat(world.promotions).hasSize(1);
   }
 
@@ -200,7 +200,7 @@ class SwitchoverTest {
   void changesNothingWithoutLeadership() throws InterruptedException {
     world.leading = false;
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertRestored(world, "");
   }
@@ -216,8 +216,8 @@ class SwitchoverTest {
         dies(interrupted, first, switchover(interrupted)::begin);
         if (second > 0) {
           Switchover next = switchover(interrupted);
-          Progress left = interrupted.progress(claim());
-          dies(interrupted, interrupted.calls + second, () -> next.carryOn(left, null));
+          FailoverProgress left = interrupted.progress(claim());
+          dies(interrupted, interrupted.calls + second, () -> next.resume(left, null));
         }
         endedWell(interrupted, when);
       }
@@ -235,9 +235,9 @@ class SwitchoverTest {
       int promotedBefore = interrupted.promotions.size();
       boolean writable = interrupted.alphaTakesWrites();
 
-      FailoverEnd end = switchover(interrupted).carryOn(interrupted.progress(claim()), null);
+      FailoverResult end = switchover(interrupted).resume(interrupted.progress(claim()), null);
 
-      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverEnd.Suspended.class);
+      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverResult.Suspended.class);
       assertThat(interrupted.promotions).hasSize(promotedBefore);
       assertThat(interrupted.alphaTakesWrites()).isEqualTo(writable);
       interrupted.databaseDown = false;
@@ -250,7 +250,7 @@ class SwitchoverTest {
   void releasesPrimaryWithoutControlDatabase() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.state).isEqualTo("RUNNING");
     assertRestored(world, "");
@@ -271,7 +271,7 @@ class SwitchoverTest {
             cutOff.server("beta").silent = true;
           });
 
-      assertThat(switchover(cutOff).begin()).as(next).isInstanceOf(FailoverEnd.Suspended.class);
+      assertThat(switchover(cutOff).begin()).as(next).isInstanceOf(FailoverResult.Suspended.class);
 
       assertThat(cutOff.alphaTakesWrites()).as(next).isTrue();
       assertThat(cutOff.server("gamma").upstream).as(next).isEqualTo("host=alpha");
@@ -291,7 +291,7 @@ class SwitchoverTest {
           world.server("beta").silent = true;
         });
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.alphaTakesWrites()).isFalse();
   }
@@ -302,7 +302,7 @@ class SwitchoverTest {
     world.targetStuck = true;
     world.onCall("catch up beta", () -> world.databaseDown = true);
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertRestored(world, "");
     assertThat(world.log).containsOnlyOnce("catch up beta");
@@ -315,16 +315,16 @@ class SwitchoverTest {
     world.onCall(
         "catch up beta",
         () -> {
-          time.sleep(Patience.DEFAULT.intent());
+          time.sleep(StepTimeouts.DEFAULT.intent());
           world.databaseDown = true;
         });
     Failover failover =
-        new Failover(claim(), world, world, world, world, world, time, Patience.DEFAULT);
+        new Failover(claim(), world, world, world, world, world, time, StepTimeouts.DEFAULT);
 
-    FailoverEnd end =
+    FailoverResult end =
         new Switchover(claim(), cluster.node("beta"), world, world, failover, time).begin();
 
-    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertRestored(world, "");
     assertThat(world.log).contains("record [CUT]").doesNotContain("record [RELEASE]");
   }
@@ -336,7 +336,7 @@ class SwitchoverTest {
     world.targetStuck = true;
     world.onCall("catch up beta", () -> time.sleep(Duration.ofSeconds(5)));
     Failover failover =
-        new Failover(claim(), world, world, world, world, world, time, Patience.DEFAULT);
+        new Failover(claim(), world, world, world, world, world, time, StepTimeouts.DEFAULT);
 
     new Switchover(claim(), cluster.node("beta"), world, world, failover, time).begin();
 
@@ -349,7 +349,7 @@ class SwitchoverTest {
   void doesNotRollBackAfterLosingLeadership() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.leading = false);
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.alphaTakesWrites()).isFalse();
     assertThat(world.log).doesNotContain("restore beta", "release alpha");
@@ -360,11 +360,11 @@ class SwitchoverTest {
   void rejectsTargetThatWouldStayInRecovery() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
 
-    FailoverEnd end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin();
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-held-up"));
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-held-up"));
     assertRestored(world, "");
   }
 
@@ -373,12 +373,12 @@ class SwitchoverTest {
     world.server("beta").heldUpBy = "its restore_command is running";
     world.heldUpForAMoment = true;
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
   }
 
   @FunctionalInterface
   private interface Run {
-    FailoverEnd run() throws InterruptedException;
+    FailoverResult run() throws InterruptedException;
   }
 
   private static void dies(LivingWorld world, int beforeCall, Run run) throws InterruptedException {
@@ -393,8 +393,8 @@ class SwitchoverTest {
 
   private void endedWell(LivingWorld world, String when) throws InterruptedException {
     if (world.state.equals("RUNNING")) {
-      FailoverEnd end = switchover(world).carryOn(world.progress(claim()), null);
-      assertThat(end).as(when).isNotInstanceOf(FailoverEnd.Suspended.class);
+      FailoverResult end = switchover(world).resume(world.progress(claim()), null);
+      assertThat(end).as(when).isNotInstanceOf(FailoverResult.Suspended.class);
     }
     if (world.state.equals("COMPLETED")) {
       assertThat(world.promotions).as(when).containsExactly("beta");
@@ -416,7 +416,7 @@ class SwitchoverTest {
 
   private int callsOfAWholeSwitchover() throws InterruptedException {
     LivingWorld whole = new LivingWorld(cluster);
-    assertThat(switchover(whole).begin()).isInstanceOf(FailoverEnd.Completed.class);
+    assertThat(switchover(whole).begin()).isInstanceOf(FailoverResult.Completed.class);
     return whole.calls;
   }
 
@@ -425,11 +425,11 @@ class SwitchoverTest {
   }
 
   private Failover failover(LivingWorld in) {
-    return new Failover(claim(), in, in, in, in, in, new FakeTime(), Patience.DEFAULT);
+    return new Failover(claim(), in, in, in, in, in, new FakeTime(), StepTimeouts.DEFAULT);
   }
 
-  private Claim claim() {
-    return new Claim(
+  private FailoverClaim claim() {
+    return new FailoverClaim(
         new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
   }
 }

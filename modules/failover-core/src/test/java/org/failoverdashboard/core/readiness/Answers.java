@@ -13,13 +13,13 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.core.readiness.Inspection.Refusal;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
-import org.failoverdashboard.regions.api.postgres.NodeRight;
+import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.jspecify.annotations.Nullable;
 
 /** Builds server inspections for a {@link TestCluster}. By default they produce no findings. */
@@ -34,9 +34,9 @@ final class Answers {
   static final UUID OURS = new UUID(0, 1);
   static final UUID THEIRS = new UUID(0, 2);
 
-  private Title title = Title.of(OURS);
+  private OwnershipRecord ownershipRecord = OwnershipRecord.of(OURS);
   private @Nullable PatroniCluster patroni;
-  private Equipment equipment = new Equipment(true, true, null);
+  private DeploymentFacts deploymentFacts = new DeploymentFacts(true, true, null);
 
   Answers(TestCluster cluster) {
     this.cluster = cluster;
@@ -92,17 +92,17 @@ final class Answers {
   }
 
   Answers withoutRejoinCommand() {
-    equipment = new Equipment(false, false, null);
+    deploymentFacts = new DeploymentFacts(false, false, null);
     return this;
   }
 
   Answers rejoiningWithoutNames() {
-    equipment = new Equipment(true, false, null);
+    deploymentFacts = new DeploymentFacts(true, false, null);
     return this;
   }
 
   Answers controlledFrom(String region) {
-    equipment = new Equipment(true, true, region);
+    deploymentFacts = new DeploymentFacts(true, true, region);
     return this;
   }
 
@@ -111,10 +111,10 @@ final class Answers {
     return this;
   }
 
-  Snapshot snapshot() {
-    Snapshot base = cluster.snapshot();
+  DecisionSnapshot snapshot() {
+    DecisionSnapshot base = cluster.snapshot();
     Cluster declared = base.observations().cluster();
-    return new Snapshot(
+    return new DecisionSnapshot(
         base.observations().with(declared.with(profile.applyTo(declared.policy()))),
         base.diagnosis(),
         base.votes(),
@@ -123,16 +123,16 @@ final class Answers {
   }
 
   Readiness readiness() {
-    return ReadinessTable.of(snapshot(), equipment, acts(), Instant.EPOCH);
+    return ReadinessTable.of(snapshot(), deploymentFacts, acts(), Instant.EPOCH);
   }
 
-  WhoActs acts() {
-    return new WhoActs(
+  OwnershipResolver acts() {
+    return new OwnershipResolver(
         facts.keySet().stream()
             .filter(name -> cluster.cluster().node(name).isPresent())
             .map(this::inspection)
             .toList(),
-        title,
+        ownershipRecord,
         patroni);
   }
 
@@ -142,27 +142,27 @@ final class Answers {
     return this;
   }
 
-  Answers entitled(Title other) {
-    title = other;
+  Answers entitled(OwnershipRecord other) {
+    ownershipRecord = other;
     return this;
   }
 
-  private Hold hold(UUID installation, int taken, long term) {
-    return new Hold(installation, cluster.cluster().id().value(), taken, term, "one");
+  private OwnershipMarker hold(UUID installation, int taken, long term) {
+    return new OwnershipMarker(installation, cluster.cluster().id().value(), taken, term, "one");
   }
 
   Answers holds(String node, UUID installation, int taken, long term) {
     return says(node, Kind.HOLD, hold(installation, taken, term).text(), "", "");
   }
 
-  private Inspection inspection(String name) {
+  private ServerInspection inspection(String name) {
     @Nullable Refusal refusal = refusals.get(name);
     return refusal == null
-        ? new Inspection(cluster.node(name), null, rights(), facts(name))
-        : new Inspection(cluster.node(name), refusal, List.of(), List.of());
+        ? new ServerInspection(cluster.node(name), null, rights(), facts(name))
+        : new ServerInspection(cluster.node(name), refusal, List.of(), List.of());
   }
 
-  private List<NodeRight> rights() {
+  private List<NodePrivilege> rights() {
     return List.of(
             "promote",
             "reload",
@@ -176,7 +176,7 @@ final class Answers {
             "end-sessions-of-superusers")
         .stream()
         .map(right ->
-            new NodeRight(right, !missing.contains(right), "to " + right, "GRANT " + right))
+            new NodePrivilege(right, !missing.contains(right), "to " + right, "GRANT " + right))
         .toList();
   }
 

@@ -14,8 +14,8 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +46,7 @@ class ReadinessTableTest {
   }
 
   /** Its commits wait for nobody, and it may lose a little. */
-  private static Answers lenient(Response onSilence) {
+  private static Answers lenient(FailureResponse onSilence) {
     Answers servers =
         new Answers(asynchronous().maxLossBytes(1000).onSilenceWithoutQuorum(onSilence));
     List.of("alpha", "beta", "gamma")
@@ -85,7 +85,7 @@ class ReadinessTableTest {
             "managed-elsewhere"),
         new Case(it -> it.patroni(patroni(false, "streaming", false)), "patroni"),
         new Case(
-            it -> it.patroni(PatroniCluster.silent("nobody answers")), "patroni-silent", "patroni"),
+            it -> it.patroni(PatroniCluster.unresponsive("nobody answers")), "patroni-silent", "patroni"),
         new Case(it -> it.patroni(patroni(true, "streaming", false)), "patroni-paused", "patroni"),
         new Case(
             it ->
@@ -100,7 +100,7 @@ class ReadinessTableTest {
         new Case(
             it -> it.patroni(patroni(false, "streaming", true)), "patroni-restart beta", "patroni"),
         new Case(it -> it.holds("beta", Answers.THEIRS, 0, 1), "held-elsewhere"),
-        new Case(it -> it.entitled(new Title(Answers.OURS, 1, true, false, false)), "taken-over"),
+        new Case(it -> it.entitled(new OwnershipRecord(Answers.OURS, 1, true, false, false)), "taken-over"),
         new Case(
             it -> new Answers(new TestCluster().without("beta", "gamma").writes("alpha", 1000)),
             "no-standby"),
@@ -204,7 +204,7 @@ class ReadinessTableTest {
                     .says("gamma", Kind.OTHER_HOST, "gamma", "", ""),
             "not-followed-synchronous gamma"),
         new Case(
-            it -> lenient(Response.FAIL_OVER).says("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
+            it -> lenient(FailureResponse.FAIL_OVER).says("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
             "not-followed beta"),
         new Case(
             it -> it.says("beta", Kind.MISSING_PROGRAM, "restore_command", "/opt/fetch", ""),
@@ -300,7 +300,7 @@ class ReadinessTableTest {
             "slots-missing gamma"),
         new Case(
             it ->
-                lenient(Response.FAIL_OVER)
+                lenient(FailureResponse.FAIL_OVER)
                     .lacks("keep-slots")
                     .set("beta", "primary_slot_name", "beta"),
             "slots-missing gamma"),
@@ -410,7 +410,7 @@ class ReadinessTableTest {
         new Case(
             it -> it.set("alpha", "default_transaction_read_only", "on", "user"),
             "read-only-role alpha"),
-        new Case(_ -> lenient(Response.ALERT), "silence-waits"),
+        new Case(_ -> lenient(FailureResponse.ALERT), "silence-waits"),
         new Case(it -> it.set("beta", "restore_command", "true"), "archive-first beta"),
         new Case(it -> it.says("alpha", Kind.LOST_SLOT, "beta", "lost", ""), "lost-slot alpha"),
         new Case(it -> it.says("beta", Kind.XMIN_SLOT, "gamma", "730", ""), "xmin-slot beta"),
@@ -496,13 +496,13 @@ class ReadinessTableTest {
   void healthyClusterHasNoFindings() {
     assertThat(healthy().found()).isEmpty();
     assertThat(healthy().readiness().ready()).isTrue();
-    assertThat(healthy().readiness().needsSomebody()).isFalse();
+    assertThat(healthy().readiness().needsOperator()).isFalse();
   }
 
   /** Every row is tried above: one that looks at such a setting would fail there. */
   @Test
   void readingUnqueriedSettingThrows() {
-    Inspection server = healthy().acts().servers().getFirst();
+    ServerInspection server = healthy().acts().servers().getFirst();
 
     assertThatThrownBy(() -> server.setting("work_mem"))
         .hasMessageContaining("work_mem is not queried");
@@ -585,16 +585,16 @@ class ReadinessTableTest {
     Readiness found = servers.readiness();
 
     assertThat(found.ready()).isFalse();
-    assertThat(found.needsSomebody()).isTrue();
-    assertThat(found.barring(servers.cluster.node("beta"), Severity::forbidsSwitchover))
+    assertThat(found.needsOperator()).isTrue();
+    assertThat(found.standbyBlocker(servers.cluster.node("beta"), Severity::forbidsSwitchover))
         .isPresent();
-    assertThat(found.barring(servers.cluster.node("gamma"), Severity::forbidsSwitchover)).isEmpty();
+    assertThat(found.standbyBlocker(servers.cluster.node("gamma"), Severity::forbidsSwitchover)).isEmpty();
   }
 
   @Test
   void undetachableStandbyIsNeverPromoted() {
     assertThat(ReadinessTable.ROWS)
-        .filteredOn(row -> Readiness.keepsFromCut(row.id()))
+        .filteredOn(row -> Readiness.preventsDetach(row.id()))
         .hasSizeGreaterThan(1)
         .allSatisfy(row -> assertThat(row.severity()).isEqualTo(Severity.FORBIDS_BOTH));
   }
@@ -620,7 +620,7 @@ class ReadinessTableTest {
             .readiness();
 
     assertThat(found.ready()).isTrue();
-    assertThat(found.needsSomebody()).isTrue();
+    assertThat(found.needsOperator()).isTrue();
   }
 
   /** It is dead by then; whoever replaces it has to know that it cannot be fenced. */
@@ -629,7 +629,7 @@ class ReadinessTableTest {
     Readiness found = healthy().refuses("alpha", "28P01").readiness();
 
     assertThat(found.ready()).isTrue();
-    assertThat(found.forbidding(Severity::forbidsSwitchover))
+    assertThat(found.clusterBlockers(Severity::forbidsSwitchover))
         .extracting(Finding::check)
         .containsExactly("password-refused");
   }
@@ -670,7 +670,7 @@ class ReadinessTableTest {
   @Test
   void delayedStandbyNeedsNoOperator() {
     assertThat(healthy().set("beta", "recovery_min_apply_delay", "60000").readiness())
-        .satisfies(found -> assertThat(found.needsSomebody()).isFalse());
+        .satisfies(found -> assertThat(found.needsOperator()).isFalse());
   }
 
   /** Resuming it would shut it down. */

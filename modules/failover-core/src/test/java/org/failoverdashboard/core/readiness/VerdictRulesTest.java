@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -21,13 +21,13 @@ class VerdictRulesTest {
   }
 
   private static FailoverVerdict verdict(TestCluster cluster, Readiness checks) {
-    Snapshot now = new Answers(cluster).snapshot();
-    return VerdictRules.of(now, checks, ReadinessRules.promise(now.ifPrimaryDied(), checks));
+    DecisionSnapshot now = new Answers(cluster).snapshot();
+    return VerdictRules.of(now, checks, ReadinessRules.predict(now.ifPrimaryDied(), checks));
   }
 
   private static TestCluster coolingDown(TestCluster cluster) {
     return cluster.circumstances(
-        _ -> new Circumstances(true, true, false, Duration.ofHours(1), Duration.ZERO, null, null));
+        _ -> new DecisionContext(true, true, false, Duration.ofHours(1), Duration.ZERO, null, null));
   }
 
   private static TestCluster suspected(FailureKind failure) {
@@ -41,7 +41,7 @@ class VerdictRulesTest {
     Readiness checks =
         new Answers(TestCluster.healthy()).profile(TimingProfile.FASTEST).readiness();
     assertThat(checks.findings()).hasSize(1);
-    assertThat(checks.needsSomebody()).isFalse();
+    assertThat(checks.needsOperator()).isFalse();
     assertThat(verdict(TestCluster.healthy(), checks))
         .isEqualTo(
             new FailoverVerdict(
@@ -106,7 +106,7 @@ class VerdictRulesTest {
 
   @Test
   void externallyManagedClusterIsMonitorOnly() {
-    assertThat(verdict(TestCluster.dead(), Readiness.CLEAR.asWatchedOnly()).state())
+    assertThat(verdict(TestCluster.dead(), Readiness.CLEAR.asMonitorOnly()).state())
         .isEqualTo(FailoverState.MONITOR_ONLY);
   }
 

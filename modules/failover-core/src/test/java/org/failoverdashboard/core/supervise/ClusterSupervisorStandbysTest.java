@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the supervisor polls and repoints standbys. */
 class ClusterSupervisorStandbysTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
 
   /** Nothing may be pointed anywhere while standbys are cut. */
@@ -28,18 +28,18 @@ class ClusterSupervisorStandbysTest {
         .refuses("alpha")
         .history("gamma", 1, "")
         .receivesNothing("gamma", 900);
-    supervisor.consider();
-    room.passes(Duration.ofSeconds(2));
-    supervisor.consider();
+    supervisor.evaluate();
+    room.advance(Duration.ofSeconds(2));
+    supervisor.evaluate();
     assertThat(room.servers.log).containsExactly("follow gamma");
     assertThat(room.cancelled).isEmpty();
 
     switch (by) {
-      case "a running failover" -> supervisor.carryOn(room.claim());
-      case "an order" -> supervisor.carryOut(room.order(PlacedOrder.Kind.ADOPT, "beta", "it is"));
+      case "a running failover" -> supervisor.resume(room.claim());
+      case "an order" -> supervisor.submit(room.order(PendingOperation.Kind.ADOPT, "beta", "it is"));
       default -> room.diagnosed = Kind.PRIMARY_SUSPECTED;
     }
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(room.cancelled).startsWith(List.of("gamma"));
   }
@@ -49,16 +49,16 @@ class ClusterSupervisorStandbysTest {
     room.seen.refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
     for (int times = 0; times < 2; times++) {
       room.servers.failing.add("restore gamma");
-      supervisor.consider();
+      supervisor.evaluate();
       room.servers.failing.clear();
       room.servers.log.clear();
 
-      room.passes(Duration.ofMillis(900));
-      supervisor.consider();
+      room.advance(Duration.ofMillis(900));
+      supervisor.evaluate();
       assertThat(room.servers.log).isEmpty();
 
-      room.passes(Duration.ofMillis(100));
-      supervisor.consider();
+      room.advance(Duration.ofMillis(100));
+      supervisor.evaluate();
       assertThat(room.servers.log).containsExactly("restore beta", "restore gamma");
     }
   }
@@ -68,12 +68,12 @@ class ClusterSupervisorStandbysTest {
   void pollsFastWhenThePrimaryRefusesConnections() throws InterruptedException {
     room.seen.refuses("alpha");
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
-    Situation situation = room.situation();
+    SnapshotFactory snapshotFactory = room.situation();
     room.nanos = TestCluster.NOW + Duration.ofMillis(100).toNanos();
-    ClusterSupervisor justNow = room.supervisor(situation);
+    ClusterSupervisor justNow = room.supervisor(snapshotFactory);
 
-    justNow.consider();
-    justNow.consider();
+    justNow.evaluate();
+    justNow.evaluate();
 
     assertThat(room.slept).containsExactly(Duration.ofMillis(2));
   }
@@ -83,7 +83,7 @@ class ClusterSupervisorStandbysTest {
     room.seen = TestCluster.dead();
     room.records.down.add("claim");
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(room.cancelled).containsExactly(List.of("beta", "gamma"));
   }
@@ -91,13 +91,13 @@ class ClusterSupervisorStandbysTest {
   /** Nothing of them runs for the first time when it counts. */
   @Test
   void warmUpCoversDetectionFailoverAndSwitchover() throws InterruptedException {
-    FakeRoom both = new FakeRoom(room.seen);
-    Rehearsal.of(room.seen.electorate(), both, both);
-    Rehearsal.of(room.seen.electorate(), room.seen.node("beta"), both, both);
+    SupervisorFixture both = new SupervisorFixture(room.seen);
+    FailoverWarmUp.run(room.seen.electorate(), both, both);
+    FailoverWarmUp.run(room.seen.electorate(), room.seen.node("beta"), both, both);
 
-    supervisor.rehearse();
+    supervisor.warmUp();
 
-    assertThat(room.diagnoses).anyMatch(Kind::lost);
+    assertThat(room.diagnoses).anyMatch(Kind::primaryLost);
     assertThat(room.begun).isEqualTo(both.begun);
   }
 }

@@ -11,28 +11,28 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
-import org.failoverdashboard.core.api.Vote;
-import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
-import org.failoverdashboard.core.supervise.fleet.Precedence;
-import org.failoverdashboard.core.supervise.fleet.PrecedenceTest;
-import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
+import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
+import org.failoverdashboard.core.supervise.fleet.FailoverQueueTest;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.junit.jupiter.api.Test;
 
 class ClusterSupervisorTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.dead());
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.dead());
 
   @Test
   void failsOverADeadPrimary() throws InterruptedException {
-    assertThat(room.supervisor().consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(room.supervisor().evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(room.records.log).startsWith("claim").contains("publish beta").endsWith("completed");
-    assertThat(room.toldTypes())
+    assertThat(room.eventTypes())
         .containsSubsequence(
             "incident.suspected",
             "incident.confirmed",
@@ -45,48 +45,48 @@ class ClusterSupervisorTest {
 
   @Test
   void waitsBrieflyWhenTheFailoverQueueIsFull() throws InterruptedException {
-    Situation situation = room.situation();
-    for (int number = 0; number < Precedence.AT_ONCE; number++) {
-      situation.forOthers(PrecedenceTest.cluster(number, "a%d".formatted(number)));
+    SnapshotFactory snapshotFactory = room.situation();
+    for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {
+      snapshotFactory.queueDelay(FailoverQueueTest.cluster(number, "a%d".formatted(number)));
     }
-    ClusterSupervisor supervisor = room.supervisor(situation);
+    ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
 
-    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
     assertThat(room.records.log).isEmpty();
     assertThat(room.slept).isNotEmpty();
 
-    room.passes(Precedence.HELD.plusMillis(1));
-    supervisor.consider();
+    room.advance(FailoverQueue.SLOT_TIMEOUT.plusMillis(1));
+    supervisor.evaluate();
     assertThat(room.records.log).startsWith("claim").endsWith("completed");
   }
 
   @Test
   void doesNotFailOverFromAStaleFleetView() throws InterruptedException {
-    Situation situation = room.situation();
+    SnapshotFactory snapshotFactory = room.situation();
     room.fleet.addAll(TestFleet.scattered(60).seen());
-    situation.routine(room.observed());
+    snapshotFactory.cachedSnapshot(room.observed());
     room.fleet.clear();
     room.fleet.addAll(TestFleet.scattered(60).failing(IntStream.range(0, 60).toArray()).seen());
-    ClusterSupervisor supervisor = room.supervisor(situation);
+    ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
 
-    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
-    supervisor.consider();
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
+    supervisor.evaluate();
 
     assertThat(room.records.log).doesNotContain("claim");
-    assertThat(room.toldTypes()).contains("fleet.storm_brake_engaged", "incident.blocked");
-    assertThat(IntStream.range(0, Precedence.AT_ONCE))
+    assertThat(room.eventTypes()).contains("fleet.storm_brake_engaged", "incident.blocked");
+    assertThat(IntStream.range(0, FailoverQueue.MAX_CONCURRENT))
         .as("it keeps no place from others")
-        .allMatch(n -> situation.forOthers(PrecedenceTest.cluster(n, "a" + n)).isZero());
+        .allMatch(n -> snapshotFactory.queueDelay(FailoverQueueTest.cluster(n, "a" + n)).isZero());
   }
 
   @Test
   void recordsASuspicionAndPollsRespondingWitnesses() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("gamma").fails("alpha", FailureKind.TIMED_OUT);
 
-    assertThat(room.supervisor().consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(room.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
-    assertThat(room.looked).containsExactly(List.of("beta"));
-    assertThat(room.toldTypes()).containsExactly("incident.suspected");
+    assertThat(room.probed).containsExactly(List.of("beta"));
+    assertThat(room.eventTypes()).containsExactly("incident.suspected");
     assertThat(room.records.log).isEmpty();
   }
 
@@ -95,17 +95,17 @@ class ClusterSupervisorTest {
   void suspectedClustersShareOnePollingRate() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     ClusterSupervisor supervisor = room.supervisor();
-    supervisor.consider();
+    supervisor.evaluate();
     room.fleet.addAll(Collections.nCopies(12, room.observed()));
-    supervisor.consider();
+    supervisor.evaluate();
     room.fleet.addAll(Collections.nCopies(1000, room.observed()));
-    supervisor.consider();
+    supervisor.evaluate();
     room.fleet.clear();
     room.diagnosed = Kind.PRIMARY_DEAD;
     room.fleet.addAll(Collections.nCopies(1000, room.observed()));
     room.diagnosed = null;
-    supervisor.consider();
-    supervisor.consider();
+    supervisor.evaluate();
+    supervisor.evaluate();
 
     assertThat(room.slept)
         .containsExactly(
@@ -120,12 +120,12 @@ class ClusterSupervisorTest {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     long lost =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
-    Situation situation = room.situation();
+    SnapshotFactory snapshotFactory = room.situation();
     room.nanos = lost + Duration.ofMillis(430).toNanos();
-    ClusterSupervisor supervisor = room.supervisor(situation);
+    ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
 
     for (int i = 0; i < 4; i++) {
-      supervisor.consider();
+      supervisor.evaluate();
     }
 
     assertThat(room.slept)
@@ -137,9 +137,9 @@ class ClusterSupervisorTest {
     TestCluster dead = room.seen;
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     ClusterSupervisor supervisor = room.supervisor();
-    supervisor.consider();
+    supervisor.evaluate();
     room.seen = dead;
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(room.records.log).startsWith("claim");
     assertThat(room.slept).doesNotContain(Duration.ofMillis(2));
@@ -150,7 +150,7 @@ class ClusterSupervisorTest {
   void reattachesDetachedStandbysAsWitnesses() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
 
-    assertThat(room.supervisor().consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(room.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
     assertThat(room.records.log).containsExactly("intend to point beta", "intend to point gamma");
     assertThat(room.servers.log).containsExactly("restore beta", "restore gamma");
@@ -162,11 +162,11 @@ class ClusterSupervisorTest {
     room.records.lastUpstream = "";
     ClusterSupervisor supervisor = room.supervisor();
 
-    supervisor.consider();
-    supervisor.consider();
+    supervisor.evaluate();
+    supervisor.evaluate();
 
     assertThat(room.servers.log).isEmpty();
-    assertThat(room.told)
+    assertThat(room.events)
         .filteredOn(event -> event.type().equals("node.follow_failed"))
         .extracting(event -> event.payload().get("node"))
         .containsExactly("beta", "gamma");
@@ -177,18 +177,18 @@ class ClusterSupervisorTest {
     ClusterSupervisor supervisor = room.supervisor();
     room.blind = true;
 
-    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(room.records.log).isEmpty();
   }
 
   @Test
   void doesNotDeclareAnUnobservedNodeDead() throws InterruptedException {
-    ClusterCounsel counsel =
-        new ClusterCounsel(room.seen.cluster().id(), room.means(), room.situation());
+    ClusterFailoverAdvisor counsel =
+        new ClusterFailoverAdvisor(room.seen.cluster().id(), room.means(), room.situation());
     room.blind = true;
 
-    assertThat(counsel.dead(room.seen.node("beta"))).isFalse();
+    assertThat(counsel.isProvenDead(room.seen.node("beta"))).isFalse();
   }
 
   /** Another observer promotes beta, and needs to hear whether it is dead. */
@@ -197,10 +197,10 @@ class ClusterSupervisorTest {
     room.seen =
         TestCluster.dead().observersRequired(2).refuses("beta").receivesNothing("gamma", 1000);
     room.records.own = 2;
-    Situation situation = room.situation();
-    situation.promoting(Map.of(room.seen.cluster().id(), room.seen.node("beta").id()));
+    SnapshotFactory snapshotFactory = room.situation();
+    snapshotFactory.promoting(Map.of(room.seen.cluster().id(), room.seen.node("beta").id()));
 
-    room.supervisor(situation).consider();
+    room.supervisor(snapshotFactory).evaluate();
 
     assertThat(room.records.log)
         .as("of beta, and of alpha")
@@ -209,21 +209,21 @@ class ClusterSupervisorTest {
 
   @Test
   void healthyClusterWaitsForTheNextObservation() throws InterruptedException {
-    FakeRoom well = new FakeRoom(TestCluster.healthy());
+    SupervisorFixture well = new SupervisorFixture(TestCluster.healthy());
 
-    assertThat(well.supervisor().consider()).isEqualTo(Next.WHEN_OBSERVED);
-    assertThat(well.supervisor().awaited()).isFalse();
+    assertThat(well.supervisor().evaluate()).isEqualTo(NextEvaluation.WHEN_OBSERVED);
+    assertThat(well.supervisor().isVoteAwaited()).isFalse();
   }
 
   @Test
-  void voteIsAwaitedWhenAnotherInstanceSuspectsThePrimary() throws LedgerException {
-    FakeRoom well = new FakeRoom(TestCluster.healthy());
-    Situation situation = well.situation();
+  void voteIsAwaitedWhenAnotherInstanceSuspectsThePrimary() throws FailoverLogException {
+    SupervisorFixture well = new SupervisorFixture(TestCluster.healthy());
+    SnapshotFactory snapshotFactory = well.situation();
     well.records.suspected.add(well.seen.cluster().id());
 
-    situation.listen();
+    snapshotFactory.refreshSuspicions();
 
-    assertThat(well.supervisor(situation).awaited()).isTrue();
+    assertThat(well.supervisor(snapshotFactory).isVoteAwaited()).isTrue();
   }
 
   /** Scenario 18: it leads again when it wakes, under another token than its decision's. */
@@ -235,7 +235,7 @@ class ClusterSupervisorTest {
           room.records.own = 2;
         };
 
-    room.supervisor().consider();
+    room.supervisor().evaluate();
 
     assertThat(room.records.leading()).isTrue();
     assertThat(room.records.log).containsExactly("claim");
@@ -257,7 +257,7 @@ class ClusterSupervisorTest {
   void finishesAnIntendedPromotionWhenPaused() throws InterruptedException {
     room.seen.cut("beta", 1000).paused();
     room.records.progress =
-        new Progress(room.seen.node("beta").id(), false, cutBefore().upstreams());
+        new FailoverProgress(room.seen.node("beta").id(), false, cutBefore().upstreams());
 
     resume();
 
@@ -269,12 +269,12 @@ class ClusterSupervisorTest {
     room.seen.observersRequired(2);
 
     ClusterSupervisor supervisor = room.supervisor();
-    supervisor.carryOn(room.claim());
-    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
+    supervisor.resume(room.claim());
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
     assertThat(room.servers.log).isEmpty();
 
-    room.records.otherVotes.add(new Vote("there", Diagnosis.Kind.PRIMARY_DEAD));
-    supervisor.consider();
+    room.records.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
+    supervisor.evaluate();
     assertThat(room.records.log).contains("publish beta");
   }
 
@@ -291,8 +291,8 @@ class ClusterSupervisorTest {
     room.records.progress = cutBefore();
 
     ClusterSupervisor supervisor = room.supervisor();
-    supervisor.carryOn(room.claim());
-    while (supervisor.consider() == Next.AT_ONCE) {
+    supervisor.resume(room.claim());
+    while (supervisor.evaluate() == NextEvaluation.AT_ONCE) {
       room.nanos += Duration.ofMillis(400).toNanos();
     }
 
@@ -304,7 +304,7 @@ class ClusterSupervisorTest {
   void keepsAPrimaryThatReturnsBeforeThePromotion() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
-    room.records.progress = new Progress(null, true, cutBefore().upstreams());
+    room.records.progress = new FailoverProgress(null, true, cutBefore().upstreams());
 
     resume();
 
@@ -317,14 +317,14 @@ class ClusterSupervisorTest {
   @Test
   void closesThePreviousLeadersIncident() throws InterruptedException {
     room.seen = TestCluster.healthy();
-    ToldIncident told = new ToldIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha");
+    RecordedIncident told = new RecordedIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha");
     room.records.open.put(told.id(), told);
     ClusterSupervisor supervisor = room.supervisor();
 
-    supervisor.inherit(told);
-    supervisor.consider();
+    supervisor.takeOverIncident(told);
+    supervisor.evaluate();
 
-    assertThat(room.told)
+    assertThat(room.events)
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("incident.recovered");
@@ -338,20 +338,20 @@ class ClusterSupervisorTest {
   void closesTheLocalIncidentAfterAResumedFailover() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     room.records.down.add("claim");
-    supervisor.consider();
-    UUID own = room.told.getFirst().incident();
+    supervisor.evaluate();
+    UUID own = room.events.getFirst().incident();
     room.records.down.clear();
     room.records.open.clear(); // the place was taken
-    room.passes(Duration.ofSeconds(1));
-    supervisor.carryOn(room.claim());
-    supervisor.consider();
+    room.advance(Duration.ofSeconds(1));
+    supervisor.resume(room.claim());
+    supervisor.evaluate();
     assertThat(room.records.log).endsWith("completed");
 
     room.seen = TestCluster.healthy();
-    supervisor.consider();
-    supervisor.consider();
+    supervisor.evaluate();
+    supervisor.evaluate();
 
-    assertThat(room.told)
+    assertThat(room.events)
         .filteredOn(event -> event.type().equals("incident.recovered"))
         .singleElement()
         .satisfies(event -> assertThat(event.incident()).isEqualTo(own));
@@ -362,12 +362,12 @@ class ClusterSupervisorTest {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = room.supervisor();
 
-    supervisor.consider();
+    supervisor.evaluate();
     assertThat(room.records.open).hasSize(1);
 
     room.seen = TestCluster.healthy();
-    supervisor.consider();
-    assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.recovered");
+    supervisor.evaluate();
+    assertThat(room.eventTypes()).containsExactly("incident.suspected", "incident.recovered");
     assertThat(room.records.open).isEmpty();
   }
 
@@ -376,7 +376,7 @@ class ClusterSupervisorTest {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
     room.servers.down.clear();
 
-    room.supervisor().consider();
+    room.supervisor().evaluate();
 
     assertThat(room.records.log).containsExactly("intend to fence alpha");
     assertThat(room.servers.log).containsExactly("fence alpha");
@@ -389,7 +389,7 @@ class ClusterSupervisorTest {
     room.servers.down.clear();
     room.records.afterRecord = () -> room.nanos += Duration.ofSeconds(30).toNanos();
 
-    room.supervisor().consider();
+    room.supervisor().evaluate();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -399,7 +399,7 @@ class ClusterSupervisorTest {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta").paused();
     room.servers.down.clear();
 
-    room.supervisor().consider();
+    room.supervisor().evaluate();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -409,7 +409,7 @@ class ClusterSupervisorTest {
   void declaresAPromotedNodeDeadOnlyWithEnoughVotes() throws InterruptedException {
     room.seen.observersRequired(2).maxLossBytes(10_000);
     room.records.progress =
-        new Progress(room.seen.node("beta").id(), false, cutBefore().upstreams());
+        new FailoverProgress(room.seen.node("beta").id(), false, cutBefore().upstreams());
     room.servers.down.add("beta");
     room.seen.refuses("beta").receivesNothing("gamma", 1000);
 
@@ -420,10 +420,10 @@ class ClusterSupervisorTest {
         .filteredOn(Duration.ofMillis(20)::equals)
         .as("asked for five seconds")
         .hasSize(250);
-    assertThat(room.looked).hasSize(251).containsOnly(List.of("gamma"));
+    assertThat(room.probed).hasSize(251).containsOnly(List.of("gamma"));
 
     room.nanos += Duration.ofSeconds(10).toNanos();
-    room.records.otherVotes.add(new Vote("there", Diagnosis.Kind.PRIMARY_DEAD));
+    room.records.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
     resume();
     assertThat(room.servers.log).contains("promote gamma");
   }
@@ -436,23 +436,23 @@ class ClusterSupervisorTest {
             room.seen.cluster().id(),
             room.means(),
             room.situation(),
-            Preflight.NONE,
+            PreflightChecks.NONE,
             (snapshot, decision) -> heard.add(snapshot.diagnosis().kind() + " " + decision.rule()),
-            FakeRoom.NO_BELL);
+            SupervisorFixture.NO_BELL);
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(heard).containsExactly("PRIMARY_DEAD primary-dead");
   }
 
   private void resume() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
-    supervisor.carryOn(room.claim());
-    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
+    supervisor.resume(room.claim());
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
   }
 
-  private Progress cutBefore() {
-    return new Progress(
+  private FailoverProgress cutBefore() {
+    return new FailoverProgress(
         null,
         false,
         Map.of(

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
-import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.junit.jupiter.api.Test;
 
 /** Tests witness polling and timed vetoes on a simulated clock. */
 class ClusterSupervisorWaitingTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
-  private final Situation situation = room.situation();
-  private final ClusterSupervisor supervisor = room.supervisor(situation);
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
+  private final SnapshotFactory snapshotFactory = room.situation();
+  private final ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
 
   @Test
   void pollingBacksOffToTheProbeIntervalWithoutBlocking() throws InterruptedException {
@@ -52,7 +52,7 @@ class ClusterSupervisorWaitingTest {
 
   @Test
   void failsOverWhenATimedVetoExpiresBetweenTimerTicks() throws InterruptedException {
-    room.passes(startWaiting().minusMillis(120));
+    room.advance(startWaiting().minusMillis(120));
 
     runFor(Duration.ofMillis(100));
     assertThat(room.records.log).isEmpty();
@@ -68,13 +68,13 @@ class ClusterSupervisorWaitingTest {
     runFor(Duration.ofSeconds(2));
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     room.seen.refuses("alpha");
-    supervisor.consider();
+    supervisor.evaluate();
     room.diagnosed = null;
 
     room.seen = TestCluster.healthy();
-    supervisor.consider();
+    supervisor.evaluate();
 
-    assertThat(room.toldTypes())
+    assertThat(room.eventTypes())
         .containsExactly("incident.suspected", "incident.blocked", "incident.recovered");
     assertThat(room.records.open).isEmpty();
     assertThat(room.servers.log).isEmpty();
@@ -82,12 +82,12 @@ class ClusterSupervisorWaitingTest {
 
   @Test
   void incidentIsBlockedWhenTheRestartOutlastsTheWait() throws InterruptedException {
-    room.passes(startWaiting());
+    room.advance(startWaiting());
     room.seen.fails("alpha", FailureKind.STARTING_UP);
 
-    supervisor.consider();
+    supervisor.evaluate();
 
-    assertThat(room.told.getLast().payload())
+    assertThat(room.events.getLast().payload())
         .containsEntry("rule", "primary-rejecting")
         .doesNotContainKey("acts_in_ms");
   }
@@ -99,30 +99,30 @@ class ClusterSupervisorWaitingTest {
     room.diagnosed = Kind.COMMITS_STALLED;
 
     runFor(Duration.ofSeconds(9));
-    assertThat(room.told.getLast().payload()).containsKey("acts_in_ms");
+    assertThat(room.events.getLast().payload()).containsKey("acts_in_ms");
 
     runFor(Duration.ofSeconds(2));
-    assertThat(room.told.getLast().payload()).containsEntry("rule", "commits-stalled");
+    assertThat(room.events.getLast().payload()).containsEntry("rule", "commits-stalled");
   }
 
   /** Kills the primary during a cool-down, and returns the announced delay. */
   private Duration startWaiting() throws InterruptedException {
     room.seen = TestCluster.dead();
-    situation.failoverCompleted(room.seen.cluster().id());
-    supervisor.consider();
+    snapshotFactory.failoverCompleted(room.seen.cluster().id());
+    supervisor.evaluate();
     return Duration.ofMillis(
-        Long.parseLong(String.valueOf(room.told.getLast().payload().get("acts_in_ms"))));
+        Long.parseLong(String.valueOf(room.events.getLast().payload().get("acts_in_ms"))));
   }
 
   /** Runs the loop with a timer tick of 250 ms, and returns the number of polling rounds. */
   private int runFor(Duration duration) throws InterruptedException {
-    room.looked.clear();
+    room.probed.clear();
     long end = room.nanos + duration.toNanos();
     while (room.nanos < end) {
-      if (supervisor.consider() != Next.AT_ONCE) {
-        room.passes(Duration.ofMillis(250));
+      if (supervisor.evaluate() != NextEvaluation.AT_ONCE) {
+        room.advance(Duration.ofMillis(250));
       }
     }
-    return room.looked.size();
+    return room.probed.size();
   }
 }

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
-import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
@@ -22,20 +22,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the supervisor's state after each way that a failover or switchover can end. */
 class FailoverRunTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.dead());
-  private final Situation situation = room.situation();
-  private final ClusterSupervisor supervisor = room.supervisor(situation);
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.dead());
+  private final SnapshotFactory snapshotFactory = room.situation();
+  private final ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
 
   @Test
   void doesNotResumeItsOwnRunningFailover() throws InterruptedException {
     List<Boolean> offered = new ArrayList<>();
     room.servers.onCall =
         what -> {
-          offered.add(supervisor.carryOn(Objects.requireNonNull(room.records.claimed)));
+          offered.add(supervisor.resume(Objects.requireNonNull(room.records.claimed)));
           assertThat(running()).isTrue();
         };
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(offered).isNotEmpty().containsOnly(false);
     assertThat(running()).isFalse();
@@ -50,20 +50,20 @@ class FailoverRunTest {
       case "switchover" -> orderSwitchover();
       default -> {}
     }
-    supervisor.consider();
+    supervisor.evaluate();
     assertThat(running()).isFalse();
-    Claim ended = Objects.requireNonNull(room.records.claimed);
+    FailoverClaim ended = Objects.requireNonNull(room.records.claimed);
 
-    assertThat(supervisor.carryOn(ended)).isFalse();
-    assertThat(supervisor.carryOn(ended)).isTrue();
+    assertThat(supervisor.resume(ended)).isFalse();
+    assertThat(supervisor.resume(ended)).isTrue();
   }
 
   /** Both hold every commit; a command may have made another server of beta a moment later. */
   @Test
   void skipsANodeThatIsBeingRebuilt() throws InterruptedException {
-    situation.workBegins(room.seen.cluster().id(), room.seen.node("beta").id());
+    snapshotFactory.tryStartRejoin(room.seen.cluster().id(), room.seen.node("beta").id());
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(room.servers.log).noneMatch(what -> what.endsWith(" beta"));
   }
@@ -73,29 +73,29 @@ class FailoverRunTest {
   void includesARebuiltStandbyWhileItsCommandStillRuns() throws InterruptedException {
     long now = room.nanos;
     room.nanos = now - Duration.ofMinutes(2).toNanos();
-    situation.workBegins(room.seen.cluster().id(), room.seen.node("beta").id());
+    snapshotFactory.tryStartRejoin(room.seen.cluster().id(), room.seen.node("beta").id());
     room.nanos = now;
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(room.servers.log).contains("cut beta");
   }
 
   @Test
   void completedFailoverStartsTheCoolDown() throws InterruptedException {
-    supervisor.consider();
-    room.passes(Duration.ofSeconds(3));
+    supervisor.evaluate();
+    room.advance(Duration.ofSeconds(3));
 
-    assertThat(situation.glance(room.observed()).circumstances().sinceLastFailover())
+    assertThat(snapshotFactory.localSnapshot(room.observed()).circumstances().sinceLastFailover())
         .isEqualTo(Duration.ofSeconds(3));
   }
 
   @Test
   void abandonedFailoverIsRecordedAndBacksOff() throws InterruptedException {
     room.servers.onCall = what -> room.seen.paused();
-    supervisor.consider();
+    supervisor.evaluate();
     assertThat(room.records.log).contains("abandoned");
-    assertThat(room.toldTypes()).endsWith("incident.blocked");
+    assertThat(room.eventTypes()).endsWith("incident.blocked");
     assertThat(room.records.open).hasSize(1);
     assertThat(running()).isFalse();
 
@@ -108,22 +108,22 @@ class FailoverRunTest {
   void suspendedFailoverIsRecordedAndResumable() throws InterruptedException {
     room.records.down.add("intend [CUT]");
 
-    supervisor.consider();
+    supervisor.evaluate();
 
-    DomainEvent blocked = room.told.getLast();
+    DomainEvent blocked = room.events.getLast();
     assertThat(blocked.payload()).containsEntry("rule", "suspended");
     assertThat(running()).as("until it is carried on").isTrue();
     room.records.down.clear();
-    assertThat(supervisor.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
-    supervisor.consider();
+    assertThat(supervisor.resume(Objects.requireNonNull(room.records.claimed))).isTrue();
+    supervisor.evaluate();
     assertThat(room.records.log).as("too soon").doesNotContain("completed");
-    room.passes(Duration.ofSeconds(1));
-    supervisor.consider();
+    room.advance(Duration.ofSeconds(1));
+    supervisor.evaluate();
     assertThat(room.records.log).contains("completed");
-    assertThat(room.told.stream().filter(event -> event.type().equals("incident.suspected")))
+    assertThat(room.events.stream().filter(event -> event.type().equals("incident.suspected")))
         .as("by the same incident")
         .hasSize(1);
-    assertThat(room.told).extracting(DomainEvent::incident).containsOnly(blocked.incident());
+    assertThat(room.events).extracting(DomainEvent::incident).containsOnly(blocked.incident());
     assertThat(told("incident.writable").payload().get("rto_ms"))
         .as("since the primary was lost")
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
@@ -133,14 +133,14 @@ class FailoverRunTest {
   @Test
   void completedFailoverResetsTheBackoff() throws InterruptedException {
     room.records.down.add("intend [CUT]");
-    supervisor.consider();
+    supervisor.evaluate();
     room.records.down.clear();
-    room.passes(Duration.ofSeconds(1));
-    supervisor.carryOn(Objects.requireNonNull(room.records.claimed));
-    supervisor.consider();
+    room.advance(Duration.ofSeconds(1));
+    supervisor.resume(Objects.requireNonNull(room.records.claimed));
+    supervisor.evaluate();
     assertThat(room.records.log).contains("completed");
 
-    room.passes(Duration.ofMinutes(2));
+    room.advance(Duration.ofMinutes(2));
     supervisor.failed();
 
     assertTriedAgainAfter(Duration.ofSeconds(1));
@@ -152,18 +152,18 @@ class FailoverRunTest {
         what -> {
           throw new IllegalStateException("a mistake");
         };
-    assertThatThrownBy(supervisor::consider).hasMessage("a mistake");
+    assertThatThrownBy(supervisor::evaluate).hasMessage("a mistake");
 
     supervisor.failed();
 
-    assertThat(supervisor.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
+    assertThat(supervisor.resume(Objects.requireNonNull(room.records.claimed))).isTrue();
   }
 
   @Test
   void failedClaimIsRecordedAndRetried() throws InterruptedException {
     room.records.down.add("claim");
-    supervisor.consider();
-    assertThat(room.told.getLast().payload()).containsEntry("rule", "no-claim");
+    supervisor.evaluate();
+    assertThat(room.events.getLast().payload()).containsEntry("rule", "no-claim");
     assertThat(room.records.open).hasSize(1);
 
     room.records.down.clear();
@@ -181,11 +181,11 @@ class FailoverRunTest {
   void switchoverStartsNoCoolDown() throws InterruptedException {
     orderSwitchover();
 
-    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(room.records.log).contains("completed");
     assertThat(running()).isFalse();
-    assertThat(situation.glance(room.observed()).circumstances().sinceLastFailover()).isNull();
+    assertThat(snapshotFactory.localSnapshot(room.observed()).circumstances().sinceLastFailover()).isNull();
   }
 
   @Test
@@ -193,9 +193,9 @@ class FailoverRunTest {
     orderSwitchover();
     List<Boolean> offered = new ArrayList<>();
     room.servers.onCall =
-        what -> offered.add(supervisor.carryOn(Objects.requireNonNull(room.records.claimed)));
+        what -> offered.add(supervisor.resume(Objects.requireNonNull(room.records.claimed)));
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(offered).isNotEmpty().containsOnly(false);
   }
@@ -203,11 +203,11 @@ class FailoverRunTest {
   @Test
   void failureAfterASwitchoverOpensANewIncident() throws InterruptedException {
     orderSwitchover();
-    supervisor.consider();
+    supervisor.evaluate();
     DomainEvent ordered = told("incident.ordered");
 
     room.seen = TestCluster.dead().paused();
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(told("incident.suspected").incident()).isNotEqualTo(ordered.incident());
   }
@@ -215,11 +215,11 @@ class FailoverRunTest {
   @Test
   void switchoverRecordsItsOutage() throws InterruptedException {
     orderSwitchover();
-    room.records.afterRecord = () -> room.passes(Duration.ofMillis(10));
+    room.records.afterRecord = () -> room.advance(Duration.ofMillis(10));
     room.servers.onCall =
-        what -> room.passes(Duration.ofMillis(what.equals("quiesce alpha") ? 100 : 0));
+        what -> room.advance(Duration.ofMillis(what.equals("quiesce alpha") ? 100 : 0));
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     DomainEvent told = told("incident.ordered");
     assertThat(told.actor()).isEqualTo(Actor.person("admin"));
@@ -243,39 +243,39 @@ class FailoverRunTest {
     orderSwitchover();
     room.records.down.add("intend [QUIESCE, RESTORE, RELEASE]");
 
-    supervisor.consider();
+    supervisor.evaluate();
 
-    assertThat(room.told.getLast().payload()).containsEntry("rule", "suspended");
+    assertThat(room.events.getLast().payload()).containsEntry("rule", "suspended");
     room.records.down.clear();
-    assertThat(supervisor.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
-    supervisor.consider();
+    assertThat(supervisor.resume(Objects.requireNonNull(room.records.claimed))).isTrue();
+    supervisor.evaluate();
     assertThat(room.records.log).as("too soon").doesNotContain("abandoned");
-    room.passes(Duration.ofSeconds(1));
-    supervisor.consider();
+    room.advance(Duration.ofSeconds(1));
+    supervisor.evaluate();
     assertThat(room.records.log).contains("abandoned");
   }
 
   private void orderSwitchover() {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
-    supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "gamma", "because"));
+    supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "gamma", "because"));
   }
 
   private void assertTriedAgainAfter(Duration pause) throws InterruptedException {
     room.records.log.clear();
-    room.passes(pause.minusNanos(1));
-    supervisor.consider();
+    room.advance(pause.minusNanos(1));
+    supervisor.evaluate();
     assertThat(room.records.log).as("1 ns before %s", pause).isEmpty();
-    room.passes(Duration.ofNanos(1));
-    supervisor.consider();
+    room.advance(Duration.ofNanos(1));
+    supervisor.evaluate();
     assertThat(room.records.log).as("after %s", pause).startsWith("claim");
   }
 
   private boolean running() {
-    return situation.glance(room.observed()).circumstances().failoverRunning();
+    return snapshotFactory.localSnapshot(room.observed()).circumstances().failoverRunning();
   }
 
   private DomainEvent told(String type) {
-    return room.told.stream().filter(event -> event.type().equals(type)).findFirst().orElseThrow();
+    return room.events.stream().filter(event -> event.type().equals(type)).findFirst().orElseThrow();
   }
 }

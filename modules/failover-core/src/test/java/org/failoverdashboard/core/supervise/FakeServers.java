@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.core.plan.Servers;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /** Fake servers that log each operation, and fail it if they are down. */
-public final class FakeServers implements Servers {
+public final class FakeServers implements NodeOperations {
   public final List<String> log = new ArrayList<>();
   public final Set<String> down = new HashSet<>(Set.of("alpha"));
   public final Set<String> failing = new HashSet<>();
@@ -25,15 +25,15 @@ public final class FakeServers implements Servers {
   String followedBy = "";
   String database = "db";
   String manager = "";
-  public Proof local = Proof.ACKNOWLEDGED;
+  public WriteDurability local = WriteDurability.ACKNOWLEDGED;
 
-  private void done(String what, Node node) throws ServerException {
+  private void done(String what, Node node) throws NodeOperationException {
     onCall.accept(what + " " + node.name());
     if (failing.contains(what + " " + node.name())) {
-      throw new ServerException(false, node.name() + " does not do it");
+      throw new NodeOperationException(false, node.name() + " does not do it");
     }
     if (down.contains(node.name())) {
-      throw new ServerException(true, node.name() + " refuses connections");
+      throw new NodeOperationException(true, node.name() + " refuses connections");
     }
     log.add(what + " " + node.name());
   }
@@ -44,82 +44,82 @@ public final class FakeServers implements Servers {
   }
 
   @Override
-  public Reading cut(Node standby, Duration patience) throws ServerException {
+  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException {
     done("cut", standby);
-    return new Reading(standby, new Lsn(1000), 1, false);
+    return new StandbyPosition(standby, new Lsn(1000), 1, false);
   }
 
   @Override
-  public Reading settled(Reading cut, Duration patience) {
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
     return cut;
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience) throws ServerException {
+  public Promoted promote(Node standby, Duration patience) throws NodeOperationException {
     done("promote", standby);
     return new Promoted(2, new Lsn(1000));
   }
 
   @Override
-  public Proof prove(Node primary, boolean standbys, Duration patience) throws ServerException {
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) throws NodeOperationException {
     done("prove", primary);
-    return standbys ? Proof.ACKNOWLEDGED : local;
+    return standbys ? WriteDurability.ACKNOWLEDGED : local;
   }
 
   @Override
-  public void follow(Node standby, String upstream, Node primary, int after, Duration patience)
-      throws ServerException {
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+      throws NodeOperationException {
     done("follow", standby);
     followedBy = upstream;
   }
 
   @Override
-  public int fence(Node node) throws ServerException {
+  public int fence(Node node) throws NodeOperationException {
     done("fence", node);
     return 1;
   }
 
   @Override
-  public boolean fenceInRecovery(Node standby) throws ServerException {
+  public boolean fenceInRecovery(Node standby) throws NodeOperationException {
     done("fence in recovery", standby);
     return true;
   }
 
   @Override
-  public void unfence(Node node) throws ServerException {
+  public void unfence(Node node) throws NodeOperationException {
     done("lift", node);
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws ServerException {
+  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
     done("quiesce", primary);
     return new Lsn(1000);
   }
 
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) throws ServerException {
+  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
     done("end senders to " + receivers, primary);
     return receivers.size();
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws ServerException {
+  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws NodeOperationException {
     done("catch up", standby);
     return position;
   }
 
   @Override
-  public void release(Node primary, long term) throws ServerException {
+  public void release(Node primary, long term) throws NodeOperationException {
     done("release", primary);
   }
 
   @Override
-  public void await(Node primary, String before, String names) throws ServerException {
+  public void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException {
     done("await '" + names + "' instead of '" + before + "'", primary);
   }
 
   @Override
-  public void restore(Node standby, String upstream) throws ServerException {
+  public void reattach(Node standby, String upstream) throws NodeOperationException {
     done("restore", standby);
   }
 }

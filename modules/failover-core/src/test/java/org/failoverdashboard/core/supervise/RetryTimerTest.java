@@ -7,7 +7,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.junit.jupiter.api.Test;
 
 class RetryTimerTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
   private final RetryTimer retry = new RetryTimer(room);
 
   @Test
@@ -45,9 +45,9 @@ class RetryTimerTest {
   }
 
   private void assertLasts(Duration pause) {
-    room.passes(pause.minusNanos(1));
+    room.advance(pause.minusNanos(1));
     assertThat(retry.tooSoon()).as("1 ns before %s", pause).isTrue();
-    room.passes(Duration.ofNanos(1));
+    room.advance(Duration.ofNanos(1));
     assertThat(retry.tooSoon()).as("after %s", pause).isFalse();
   }
 }

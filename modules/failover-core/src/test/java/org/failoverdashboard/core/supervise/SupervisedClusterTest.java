@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.ControlDatabase;
@@ -20,14 +20,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which incident events are emitted, and when. */
 class SupervisedClusterTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
 
   @Test
   void incidentNamesThePrimaryAndItsRegion() throws InterruptedException {
     room.seen.fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(last("incident.suspected").payload())
         .containsEntry("primary", "alpha")
@@ -42,7 +42,7 @@ class SupervisedClusterTest {
             room.observed().observations().primary().orElseThrow().writes().waitingSinceNanos());
     room.nanos = waiting + Duration.ofSeconds(90).toNanos();
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(last("incident.blocked").payload()).containsEntry("elapsed_ms", 90_000.0);
   }
@@ -52,7 +52,7 @@ class SupervisedClusterTest {
     room.diagnosed = Kind.COMMITS_STALLED;
     controlDatabaseIsAway();
 
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(last("incident.suspected").payload()).containsEntry("kind", "STALL");
   }
@@ -61,10 +61,10 @@ class SupervisedClusterTest {
   @CsvSource({"HEALTHY, the primary accepts writes again", "FOLLOWING, as the test says"})
   void recoveryReasonMatchesTheDiagnosis(Kind kind, String reason) throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
-    supervisor.consider();
+    supervisor.evaluate();
 
     room.diagnosed = kind;
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(last("incident.recovered").reason()).isEqualTo(reason);
   }
@@ -76,14 +76,14 @@ class SupervisedClusterTest {
     long lost =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
     room.nanos = lost + room.seen.cluster().policy().silenceLimit().toNanos() - 1;
-    supervisor.consider();
+    supervisor.evaluate();
 
     room.diagnosed = Kind.PRIMARY_REJECTING;
-    supervisor.consider();
+    supervisor.evaluate();
     assertThat(last("incident.blocked").payload()).containsEntry("rule", "vetoed");
 
-    room.passes(Duration.ofNanos(1));
-    supervisor.consider();
+    room.advance(Duration.ofNanos(1));
+    supervisor.evaluate();
     assertThat(last("incident.blocked").payload()).containsEntry("rule", "primary-rejecting");
   }
 
@@ -92,14 +92,14 @@ class SupervisedClusterTest {
   void storesALocalIncidentBeforeResumingAFailover() throws InterruptedException {
     room.seen = TestCluster.dead();
     controlDatabaseIsAway();
-    supervisor.consider();
+    supervisor.evaluate();
     UUID own = requireNonNull(last("incident.suspected").incident());
     assertThat(room.records.open).isEmpty();
 
     room.database = ControlDatabase.State.READY;
     room.records.leads = room.records.own;
-    supervisor.carryOn(room.claim());
-    supervisor.consider();
+    supervisor.resume(room.claim());
+    supervisor.evaluate();
 
     assertThat(room.records.open).containsOnlyKeys(own);
   }
@@ -110,14 +110,14 @@ class SupervisedClusterTest {
       throws InterruptedException {
     room.servers.down.clear();
     room.servers.failing.addAll(List.of("catch up gamma", "release alpha"));
-    supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "gamma", "maintenance"));
-    supervisor.consider();
+    supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "gamma", "maintenance"));
+    supervisor.evaluate();
     room.servers.failing.clear();
-    room.passes(Duration.ofSeconds(1));
+    room.advance(Duration.ofSeconds(1));
 
-    supervisor.carryOn(
+    supervisor.resume(
         same ? requireNonNull(room.records.claimed) : switchover(room.seen.node("gamma").id()));
-    supervisor.consider();
+    supervisor.evaluate();
 
     assertThat(last("incident.restored").reason()).endsWith(reason);
   }
@@ -128,8 +128,8 @@ class SupervisedClusterTest {
     room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
     room.servers.down.clear();
 
-    supervisor.carryOn(switchover(gamma));
-    supervisor.consider();
+    supervisor.resume(switchover(gamma));
+    supervisor.evaluate();
 
     assertThat(room.servers.log).containsExactly("release alpha");
     assertThat(room.records.log).endsWith("abandoned");
@@ -141,18 +141,18 @@ class SupervisedClusterTest {
     "FAILOVER, gamma, record a refused operation",
     "ADOPT, alpha, record the new primary"
   })
-  void reportsWhyAnOperationCouldNotBeRecorded(PlacedOrder.Kind kind, String target, String action)
+  void reportsWhyAnOperationCouldNotBeRecorded(PendingOperation.Kind kind, String target, String action)
       throws InterruptedException {
     room.records.changed = true;
 
-    supervisor.carryOut(room.order(kind, target, "maintenance"));
-    supervisor.consider();
+    supervisor.submit(room.order(kind, target, "maintenance"));
+    supervisor.evaluate();
 
     assertThat(room.errors).singleElement().asString().matches(action + ": .+");
   }
 
-  private Claim switchover(NodeId target) {
-    return new Claim(
+  private FailoverClaim switchover(NodeId target) {
+    return new FailoverClaim(
         new UUID(0, 20), new UUID(0, 21), 9, room.seen.electorate(), room.records.own, target);
   }
 
@@ -162,7 +162,7 @@ class SupervisedClusterTest {
   }
 
   private DomainEvent last(String type) {
-    assertThat(room.toldTypes()).contains(type);
-    return room.told.get(room.toldTypes().lastIndexOf(type));
+    assertThat(room.eventTypes()).contains(type);
+    return room.events.get(room.eventTypes().lastIndexOf(type));
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code READY} or {@code NOT_READY}
  */
 public record ClusterAssessment(
-    FailoverVerdict verdict, @Nullable Readiness readiness, @Nullable Explanation explanation) {
+    FailoverVerdict verdict, @Nullable Readiness readiness, @Nullable FailoverPrediction explanation) {
   /** The assessment of a cluster that is not monitored yet. */
   public static final ClusterAssessment PENDING =
       new ClusterAssessment(
@@ -31,7 +31,7 @@ public record ClusterAssessment(
     return switch (verdict.state()) {
       case NOT_READY, ACTION_REQUIRED, UNCONFIRMED -> true;
       case WAITING, IN_PROGRESS -> false;
-      case READY, MONITOR_ONLY, CHECKING -> readiness != null && readiness.needsSomebody();
+      case READY, MONITOR_ONLY, CHECKING -> readiness != null && readiness.needsOperator();
     };
   }
 }

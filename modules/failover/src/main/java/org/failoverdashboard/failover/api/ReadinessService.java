@@ -8,7 +8,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 /** Provides the results of the readiness checks. */
 public interface ReadinessService {
   /** Returns the cached result; empty before the first check. */
-  Optional<Readiness> of(ClusterId cluster);
+  Optional<Readiness> latest(ClusterId cluster);
 
   /**
    * Checks the servers now. Returns the cached result if it is very recent or a failover may be

@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.api;
 
 import java.util.List;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.GuardVeto;
 
 /**
  * The predicted impact of a region failure.
@@ -15,27 +15,27 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
     needSomebody = List.copyOf(needSomebody);
   }
 
-  public static RegionLoss of(String region, List<Explanation> touched) {
-    List<Explanation> losing = touched.stream().filter(Explanation::losesPrimary).toList();
+  public static RegionLoss of(String region, List<FailoverPrediction> touched) {
+    List<FailoverPrediction> losing = touched.stream().filter(FailoverPrediction::losesPrimary).toList();
     return new RegionLoss(
         region,
         losing.size(),
-        losing.stream().filter(explanation -> !isStuck(explanation)).count(),
+        losing.stream().filter(failoverPrediction -> !isStuck(failoverPrediction)).count(),
         touched.stream()
             .filter(RegionLoss::isStuck)
-            .map(explanation -> explanation.cluster().name())
+            .map(failoverPrediction -> failoverPrediction.cluster().name())
             .sorted()
             .toList());
   }
 
-  private static boolean isStuck(Explanation explanation) {
-    boolean led = !explanation.losesPrimary() || explanation.failsOver() || isManaged(explanation);
-    return !led || explanation.writesWait() != null;
+  private static boolean isStuck(FailoverPrediction failoverPrediction) {
+    boolean led = !failoverPrediction.losesPrimary() || failoverPrediction.failsOver() || isManaged(failoverPrediction);
+    return !led || failoverPrediction.writesWait() != null;
   }
 
   /** An external manager replaces a failed primary, unless Patroni is paused or unresponsive. */
-  private static boolean isManaged(Explanation explanation) {
-    List<String> guards = explanation.decision().vetoes().stream().map(Veto::guard).toList();
+  private static boolean isManaged(FailoverPrediction failoverPrediction) {
+    List<String> guards = failoverPrediction.decision().vetoes().stream().map(GuardVeto::guard).toList();
     return (guards.contains("managed-elsewhere") || guards.contains("patroni"))
         && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }

@@ -39,10 +39,10 @@ public final class SlotRules {
   private static final String FROZEN = "it keeps VACUUM on the primary from removing rows";
 
   private final Cluster cluster;
-  private final List<SlotServer> servers;
+  private final List<ServerSlotState> servers;
   private final Map<NodeId, String> known;
 
-  private SlotRules(Cluster cluster, List<SlotServer> servers, Map<NodeId, String> known) {
+  private SlotRules(Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> known) {
     this.cluster = cluster;
     this.servers = servers;
     this.known = known;
@@ -55,7 +55,7 @@ public final class SlotRules {
    * @param known the slot name of each node, including unavailable ones
    */
   public static List<SlotTask> tasks(
-      Cluster cluster, List<SlotServer> servers, Map<NodeId, String> known) {
+      Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> known) {
     boolean led =
         servers.stream()
             .anyMatch(it -> it.node().id().equals(cluster.primary()) && !it.inRecovery());
@@ -64,7 +64,7 @@ public final class SlotRules {
 
   private List<SlotTask> all() {
     List<SlotTask> tasks = new ArrayList<>();
-    for (SlotServer holder : servers) {
+    for (ServerSlotState holder : servers) {
       if (!holder.node().maintenance()) {
         List<SlotTask> kept =
             servers.stream()
@@ -82,26 +82,26 @@ public final class SlotRules {
   }
 
   /** What a slot keeps is known again only after it was moved on. */
-  private static Predicate<SlotTask> of(Slot slot) {
+  private static Predicate<SlotTask> of(ReplicationSlot slot) {
     return task -> task.slot().equals(slot.name());
   }
 
   /** Whether the one may have to feed the other, now or after a promotion. */
-  private boolean needs(SlotServer holder, SlotServer reader) {
+  private boolean needs(ServerSlotState holder, ServerSlotState reader) {
     return reader.needsSlot()
         && !reader.node().equals(holder.node())
         && isOwner(reader.node(), reader.ownSlot())
-        && mayLead(holder);
+        && mayBePrimary(holder);
   }
 
-  private boolean mayLead(SlotServer holder) {
+  private boolean mayBePrimary(ServerSlotState holder) {
     return holder.inRecovery()
         ? holder.node().promotion() == Promotion.ALLOWED
         : holder.node().id().equals(cluster.primary());
   }
 
-  private Optional<SlotTask> kept(SlotServer holder, SlotServer reader) {
-    Slot slot = holder.slot(reader.ownSlot()).orElse(null);
+  private Optional<SlotTask> kept(ServerSlotState holder, ServerSlotState reader) {
+    ReplicationSlot slot = holder.slot(reader.ownSlot()).orElse(null);
     if (slot == null) {
       return Optional.of(new Create(holder.node(), reader.ownSlot(), reader.node()));
     }
@@ -114,10 +114,10 @@ public final class SlotRules {
     if (slot.holdsRows() && wasLeft(holder, slot)) {
       return Optional.of(new Renew(holder.node(), slot.name(), FROZEN));
     }
-    return rests(holder, slot) ? advanced(holder, slot, reader.flushed()) : Optional.empty();
+    return isIdle(holder, slot) ? advanced(holder, slot, reader.flushed()) : Optional.empty();
   }
 
-  private static Optional<SlotTask> advanced(SlotServer holder, Slot slot, Lsn held) {
+  private static Optional<SlotTask> advanced(ServerSlotState holder, ReplicationSlot slot, Lsn held) {
     Lsn to = held.compareTo(holder.replayed()) < 0 ? held : holder.replayed();
     boolean behind = slot.restart() != null && slot.restart().compareTo(to) < 0;
     return behind ? Optional.of(new Advance(holder.node(), slot.name(), to)) : Optional.empty();
@@ -127,32 +127,32 @@ public final class SlotRules {
    * Returns the owner's flush position from its active slot on another server (walsender.c, {@code
    * PhysicalConfirmReceivedLocation}). Empty if there is none: the owner may return to this slot.
    */
-  private Optional<Lsn> confirmedElsewhere(SlotServer holder, Slot slot) {
+  private Optional<Lsn> confirmedElsewhere(ServerSlotState holder, ReplicationSlot slot) {
     return servers.stream()
         .filter(other -> !other.node().equals(holder.node()))
         .flatMap(other -> other.slot(slot.name()).stream())
-        .filter(Slot::active)
+        .filter(ReplicationSlot::active)
         .flatMap(used -> Stream.ofNullable(used.restart()))
         .max(Comparator.naturalOrder());
   }
 
   /** Returns whether only Failover Dashboard advances this slot. */
-  private boolean rests(SlotServer holder, Slot slot) {
+  private boolean isIdle(ServerSlotState holder, ReplicationSlot slot) {
     return !slot.active() && (holder.inRecovery() || streamsElsewhere(holder, slot));
   }
 
   /** Its owner needs nothing of what it keeps: it streams from another server, or leads. */
-  private boolean wasLeft(SlotServer holder, Slot slot) {
+  private boolean wasLeft(ServerSlotState holder, ReplicationSlot slot) {
     Node owner = owner(slot.name());
     boolean leads = owner != null && owner.id().equals(cluster.primary());
     return !slot.active() && (leads || streamsElsewhere(holder, slot));
   }
 
-  private boolean streamsElsewhere(SlotServer holder, Slot slot) {
+  private boolean streamsElsewhere(ServerSlotState holder, ReplicationSlot slot) {
     return confirmedElsewhere(holder, slot).isPresent();
   }
 
-  private Optional<SlotTask> leftOver(SlotServer holder, Slot slot) {
+  private Optional<SlotTask> leftOver(ServerSlotState holder, ReplicationSlot slot) {
     Node owner = owner(slot.name());
     if (isAwaitedOfItself(holder, slot, owner)) {
       return advanced(holder, slot, holder.flushed());
@@ -161,7 +161,7 @@ public final class SlotRules {
     if (needless != null) {
       return Optional.of(new Drop(holder.node(), slot.name(), needless));
     }
-    boolean frozen = slot.holdsRows() && rests(holder, slot);
+    boolean frozen = slot.holdsRows() && isIdle(holder, slot);
     if (frozen && owner != null && wasLeft(holder, slot)) {
       return Optional.of(new Renew(holder.node(), slot.name(), FROZEN));
     }
@@ -183,7 +183,7 @@ public final class SlotRules {
             .formatted(slot.retained(), limit);
     return Optional.of(
         owner != null && slot.retained() > limit
-            ? new Drop(holder.node(), slot.name(), keeps + whoSuffers(holder, slot, owner))
+            ? new Drop(holder.node(), slot.name(), keeps + impact(holder, slot, owner))
             : new Warn(holder.node(), slot.name(), keeps));
   }
 
@@ -192,23 +192,23 @@ public final class SlotRules {
    * too. Logical subscribers wait for it (slot.c, {@code StandbySlotsHaveCaughtup}), so it must
    * advance.
    */
-  private static boolean isAwaitedOfItself(SlotServer holder, Slot slot, @Nullable Node owner) {
+  private static boolean isAwaitedOfItself(ServerSlotState holder, ReplicationSlot slot, @Nullable Node owner) {
     return holder.node().equals(owner) && holder.awaited().contains(slot.name()) && !slot.lost();
   }
 
-  private @Nullable String needless(SlotServer holder, Slot slot, Node owner) {
+  private @Nullable String needless(ServerSlotState holder, ReplicationSlot slot, Node owner) {
     if (owner.equals(holder.node())) {
       return owner.name() + " does not stream from itself";
     }
     if (slot.lost()) {
-      return "it was invalidated" + whoSuffers(holder, slot, owner);
+      return "it was invalidated" + impact(holder, slot, owner);
     }
-    return mayLead(holder) || !streamsElsewhere(holder, slot)
+    return mayBePrimary(holder) || !streamsElsewhere(holder, slot)
         ? null
         : holder.node().name() + " will not be the primary";
   }
 
-  private String whoSuffers(SlotServer holder, Slot slot, Node owner) {
+  private String impact(ServerSlotState holder, ReplicationSlot slot, Node owner) {
     return streamsElsewhere(holder, slot) ? "" : ": " + owner.name() + " needs a new base backup";
   }
 

@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.SnapshotPayload;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.failover.domain.Troubles;
+import org.failoverdashboard.failover.domain.DecisionRecordFilter;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Allowance;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.TokenBucket;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -33,39 +33,39 @@ final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
   private static final Duration AFTER_FAILOVER = Duration.ofSeconds(1);
 
   private final Consumer<DomainEvent> listeners;
-  private final Allowance fleet;
+  private final TokenBucket fleet;
   private final ThreadFactory threads;
   private final Actor observer;
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
-  private final Troubles troubles = new Troubles();
+  private final DecisionRecordFilter decisionRecordFilter = new DecisionRecordFilter();
 
   /**
    * @param fleet how much may be recorded of all clusters together
    */
   DecisionRecorder(
       Consumer<DomainEvent> listeners,
-      Allowance fleet,
+      TokenBucket fleet,
       ThreadFactory threads,
       String observer,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     this.listeners = listeners;
     this.fleet = fleet;
     this.threads = threads;
     this.observer = Actor.observer(observer);
-    this.ids = ids;
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
   @Override
-  public void decided(Snapshot snapshot, Decision decision) {
-    if (troubles.worthRecording(snapshot, decision, () -> fleet.take(snapshot.nowNanos()))) {
+  public void decided(DecisionSnapshot snapshot, Decision decision) {
+    if (decisionRecordFilter.worthRecording(snapshot, decision, () -> fleet.tryAcquire(snapshot.nowNanos()))) {
       threads.newThread(() -> recordLater(snapshot, decision)).start();
     }
   }
 
-  private void recordLater(Snapshot snapshot, Decision decision) {
+  private void recordLater(DecisionSnapshot snapshot, Decision decision) {
     try {
       time.sleep(AFTER_FAILOVER);
       record(snapshot, decision);
@@ -75,11 +75,11 @@ final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
     }
   }
 
-  private void record(Snapshot snapshot, Decision decision) {
+  private void record(DecisionSnapshot snapshot, Decision decision) {
     Duration ago = Duration.ofNanos(time.nanoTime() - snapshot.nowNanos());
     listeners.accept(
         new DomainEvent(
-            ids.next(),
+            idGenerator.next(),
             DomainEvent.viewStream(snapshot.observations().cluster().name()),
             TYPE,
             time.now().minus(ago),
@@ -89,14 +89,14 @@ final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
             payload(snapshot, decision)));
   }
 
-  private static Map<String, Object> payload(Snapshot snapshot, Decision decision) {
+  private static Map<String, Object> payload(DecisionSnapshot snapshot, Decision decision) {
     Map<String, Object> payload = new HashMap<>();
     payload.put("rule", decision.rule());
     payload.put("outcome", decision.outcome().name());
     payload.put("diagnosis", snapshot.diagnosis().kind().name());
-    List<String> vetoes = decision.vetoes().stream().map(Veto::guard).toList();
+    List<String> vetoes = decision.vetoes().stream().map(GuardVeto::guard).toList();
     payload.put("vetoes", vetoes);
-    Loss loss = decision.loss();
+    DataLoss loss = decision.loss();
     if (loss != null) {
       payload.put("loss_bytes", loss.bytes());
     }

@@ -9,68 +9,68 @@ import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
-import org.failoverdashboard.core.api.Order;
-import org.failoverdashboard.core.domain.StormBrake;
-import org.failoverdashboard.core.plan.Patience;
-import org.failoverdashboard.core.readiness.Equipment;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.Means;
-import org.failoverdashboard.core.supervise.NodeKnowledge;
-import org.failoverdashboard.core.supervise.fleet.FleetBrake;
-import org.failoverdashboard.core.supervise.fleet.Handover;
-import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.SupervisorContext;
+import org.failoverdashboard.core.supervise.ObservedNodeState;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
+import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.Patroni;
+import org.failoverdashboard.core.supervise.orders.PatroniClient;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
-import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
-import org.failoverdashboard.failover.api.Appointments;
-import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.Authority;
-import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.failover.api.MoveService;
-import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.StormBrakeService;
-import org.failoverdashboard.failover.api.TakeOvers;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
-import org.failoverdashboard.failover.internal.ledger.JdbcLedger;
-import org.failoverdashboard.failover.internal.ledger.LeasedStatements;
-import org.failoverdashboard.failover.internal.moves.MoveSchedule;
-import org.failoverdashboard.failover.internal.moves.MoveStore;
-import org.failoverdashboard.failover.internal.moves.RegionMoves;
-import org.failoverdashboard.failover.internal.observers.Candidacy;
-import org.failoverdashboard.failover.internal.observers.Lease;
-import org.failoverdashboard.failover.internal.observers.Votes;
-import org.failoverdashboard.failover.internal.orders.AppointmentStore;
+import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.moves.RegionMoveExecutor;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore;
+import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
+import org.failoverdashboard.failover.internal.observers.LeaderElection;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
+import org.failoverdashboard.failover.internal.orders.ScheduledSwitchoverStore;
 import org.failoverdashboard.failover.internal.orders.ApprovalStore;
-import org.failoverdashboard.failover.internal.orders.Drills;
+import org.failoverdashboard.failover.internal.orders.DrillSwitchback;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
-import org.failoverdashboard.failover.internal.orders.OrderCheck;
-import org.failoverdashboard.failover.internal.orders.OrderPreview;
-import org.failoverdashboard.failover.internal.orders.RecordedApprovals;
-import org.failoverdashboard.failover.internal.orders.RecordedOrders;
-import org.failoverdashboard.failover.internal.orders.StoredAppointments;
-import org.failoverdashboard.failover.internal.readiness.Holds;
-import org.failoverdashboard.failover.internal.readiness.ReadinessWatch;
-import org.failoverdashboard.failover.internal.readiness.RecordedTakeOvers;
-import org.failoverdashboard.failover.internal.readiness.Titles;
-import org.failoverdashboard.failover.internal.servers.FenceKeeper;
-import org.failoverdashboard.failover.internal.servers.JdbcServers;
+import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.orders.OperationPreview;
+import org.failoverdashboard.failover.internal.orders.DefaultApprovalService;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
+import org.failoverdashboard.failover.internal.orders.DefaultSwitchoverScheduler;
+import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
+import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.readiness.DefaultTakeoverService;
+import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
+import org.failoverdashboard.failover.internal.servers.FenceMonitor;
+import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
-import org.failoverdashboard.failover.internal.servers.PatroniRest;
+import org.failoverdashboard.failover.internal.servers.PatroniRestClient;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
-import org.failoverdashboard.failover.internal.servers.Senders;
-import org.failoverdashboard.failover.internal.servers.SlotKeeper;
-import org.failoverdashboard.failover.internal.servers.SlotRows;
-import org.failoverdashboard.failover.internal.servers.Slots;
-import org.failoverdashboard.failover.internal.servers.VirtualTogether;
+import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
+import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
+import org.failoverdashboard.failover.internal.servers.SlotNameStore;
+import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
+import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -79,18 +79,18 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.time.Allowance;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.time.TokenBucket;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Wires the failover module together, with or without a container. The caller runs each {@link
- * Duty} at its interval and passes in the observations.
+ * FailoverTask} at its interval and passes in the observations.
  */
 public final class FailoverAssembly {
   /** The periodic tasks. Each first runs at startup. */
-  public enum Duty {
+  public enum FailoverTask {
     LEAD(Duration.ofMillis(1_500)),
     RECORDS(Duration.ofSeconds(1)),
     RECONSIDER(Duration.ofMillis(250)),
@@ -101,11 +101,11 @@ public final class FailoverAssembly {
     FENCES(Duration.ofSeconds(1)),
     SLOTS(Duration.ofSeconds(30)),
     /** Each cluster has its turn every half minute. */
-    READINESS(ReadinessWatch.TURN);
+    READINESS(ReadinessMonitor.TURN);
 
     private final Duration every;
 
-    Duty(Duration every) {
+    FailoverTask(Duration every) {
       this.every = every;
     }
 
@@ -126,21 +126,21 @@ public final class FailoverAssembly {
    * @param rejoinLimit the command's timeout
    * @param listeners receive events; must not block
    */
-  public record Surroundings(
+  public record FailoverDependencies(
       DataSource database,
       EventStore events,
       ControlDatabase control,
       Optional<String> controlRegion,
-      ClusterWatches watches,
+      MonitoringService watches,
       NodeConnections connections,
       Inventory inventory,
-      Sealer sealer,
-      Authority authority,
+      SecretCipher sealer,
+      SwitchoverPermission authority,
       Optional<String> rejoinCommand,
       Duration rejoinLimit,
       Consumer<DomainEvent> listeners,
       ThreadFactory threads,
-      Ids ids,
+      IdGenerator ids,
       Time time) {}
 
   private static final Logger LOG = System.getLogger(FailoverAssembly.class.getName());
@@ -154,46 +154,46 @@ public final class FailoverAssembly {
    * Enough for a switchover to finish or roll back. Liberty waits 20 s (server.xml, {@code
    * stopTimeout}).
    */
-  private static final Duration ENDS = Duration.ofSeconds(15);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
-  private final Surroundings given;
-  private final Lease lease;
-  private final Candidacy candidacy;
+  private final FailoverDependencies given;
+  private final LeaderLease lease;
+  private final LeaderElection leaderElection;
   private final EventEmitter emitter;
-  private final Allowance considered;
-  private final JdbcLedger ledger;
-  private final Votes votes;
-  private final FleetBrake brake;
-  private final RecordedBrake recordedBrake;
-  private final Situation situation;
-  private final Senders senders;
-  private final Supervisors supervisors;
-  private final Rejoiner rejoiner;
-  private final SlotKeeper slotKeeper;
-  private final Titles titles;
-  private final PatroniRest patroni;
-  private final ReadinessWatch readiness;
+  private final TokenBucket considered;
+  private final JdbcFailoverRepository ledger;
+  private final JdbcVoteStore jdbcVoteStore;
+  private final FailoverCircuitBreaker brake;
+  private final JdbcCircuitBreakerService breakerService;
+  private final SnapshotFactory snapshotFactory;
+  private final WalSenderBlocker walSenderBlocker;
+  private final SupervisorRegistry supervisorRegistry;
+  private final RejoinCoordinator rejoinCoordinator;
+  private final ReplicationSlotReconciler slotReconciler;
+  private final OwnershipStore ownershipStore;
+  private final PatroniRestClient patroni;
+  private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
-  private final FenceKeeper fenceKeeper;
-  private final Drills drills;
-  private final RecordedApprovals approvals;
-  private final RegionMoves moves;
-  private final MoveSchedule moveSchedule;
-  private final StoredAppointments appointments;
+  private final FenceMonitor fenceMonitor;
+  private final DrillSwitchback drillSwitchback;
+  private final DefaultApprovalService approvals;
+  private final DefaultRegionMoveService moves;
+  private final RegionMoveExecutor regionMoveExecutor;
+  private final DefaultSwitchoverScheduler appointments;
   private final RateLimitedErrorLog errors;
   private final PeriodicJobRunner jobs;
 
-  public FailoverAssembly(Surroundings given) {
-    String observer = given.watches().observer();
+  public FailoverAssembly(FailoverDependencies given) {
+    String observer = given.watches().instanceName();
     this.given = given;
     this.errors = new RateLimitedErrorLog(LOG::log, given.time());
     // The lease belongs to this run, so a restarted instance is a new holder.
-    this.lease = new Lease(given.database(), observer + "/" + given.ids().next(), given.time());
-    this.candidacy = new Candidacy(lease, given.inventory(), this::isNeeded);
+    this.lease = new LeaderLease(given.database(), observer + "/" + given.ids().next(), given.time());
+    this.leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
-    this.considered = new Allowance(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
+    this.considered = new TokenBucket(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
     this.ledger =
-        new JdbcLedger(
+        new JdbcFailoverRepository(
             given.database(),
             lease.holder(),
             given.sealer(),
@@ -201,110 +201,110 @@ public final class FailoverAssembly {
             observer,
             this::recovered,
             given.threads());
-    this.votes = new Votes(given.database(), observer);
+    this.jdbcVoteStore = new JdbcVoteStore(given.database(), observer);
     this.brake =
-        new FleetBrake(
-            new StormBrake(StormBrake.Limits.DEFAULT),
+        new FailoverCircuitBreaker(
+            new MassFailureDetector(MassFailureDetector.Limits.DEFAULT),
             given.inventory()::regions,
             lease,
             emitter,
             Actor.observer(observer),
             given.time());
-    this.recordedBrake =
-        new RecordedBrake(brake, given.database(), given.events(), lease, observer);
-    this.situation =
-        new Situation(given.watches(), given.control(), lease, votes, brake, given.time());
-    this.titles = new Titles(given.database(), given.events());
-    this.patroni = new PatroniRest(given.inventory());
-    Holds holds = new Holds(given.connections(), ledger, lease, observer);
+    this.breakerService =
+        new JdbcCircuitBreakerService(brake, given.database(), given.events(), lease, observer);
+    this.snapshotFactory =
+        new SnapshotFactory(given.watches(), given.control(), lease, jdbcVoteStore, brake, given.time());
+    this.ownershipStore = new OwnershipStore(given.database(), given.events());
+    this.patroni = new PatroniRestClient(given.inventory());
+    OwnershipMarkerWriter markerWriter = new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
     this.readiness =
-        new ReadinessWatch(
+        new ReadinessMonitor(
             given.connections(),
             given.watches(),
-            situation::ifPrimaryLost,
-            new Equipment(
+            snapshotFactory::ifPrimaryLost,
+            new DeploymentFacts(
                 given.rejoinCommand().isPresent(),
-                given.rejoinCommand().filter(RejoinCommand::isToldNames).isPresent(),
+                given.rejoinCommand().filter(RejoinCommand::usesApplicationName).isPresent(),
                 given.controlRegion().orElse(null)),
-            titles::of,
+            ownershipStore::of,
             patroni,
-            holds::tend,
+            markerWriter::reconcile,
             lease,
             emitter,
             changed -> readinessListener.accept(changed),
             given.threads(),
             given.time());
-    this.senders = new Senders(given.connections(), given.threads());
-    this.supervisors =
-        new Supervisors(
+    this.walSenderBlocker = new WalSenderBlocker(given.connections(), given.threads());
+    this.supervisorRegistry =
+        new SupervisorRegistry(
             given.inventory(),
             ledger,
             lease,
-            new Handover(ledger, lease, situation),
+            new PendingWorkDispatcher(ledger, lease, snapshotFactory),
             this::supervisor,
             given.threads());
-    this.rejoiner = rejoiner();
-    this.drills =
-        new Drills(new LeasedStatements(given.database(), lease.holder()), lease, given.ids());
-    this.slotKeeper =
-        new SlotKeeper(
-            new Slots(new NodeSql(given.connections(), node -> false)),
-            new SlotRows(given.database()),
+    this.rejoinCoordinator = rejoiner();
+    this.drillSwitchback =
+        new DrillSwitchback(new LeaseGuardedStatements(given.database(), lease.holder()), lease, given.ids());
+    this.slotReconciler =
+        new ReplicationSlotReconciler(
+            new JdbcReplicationSlots(new NodeSql(given.connections(), node -> false)),
+            new SlotNameStore(given.database()),
             ledger.upstreams(),
             given.watches(),
             lease,
-            new VirtualTogether(given.threads()),
+            new VirtualThreadExecutor(given.threads()),
             readiness,
             emitter);
-    this.fenceKeeper =
-        new FenceKeeper(
+    this.fenceMonitor =
+        new FenceMonitor(
             new NodeSql(given.connections(), node -> false),
-            senders,
+            walSenderBlocker,
             given.watches(),
             lease,
-            new VirtualTogether(given.threads()),
+            new VirtualThreadExecutor(given.threads()),
             readiness,
             emitter,
             given.time());
     this.approvals =
-        new RecordedApprovals(
-            orderService(),
+        new DefaultApprovalService(
+            operationService(),
             new OperationReader(given.database()),
             new ApprovalStore(given.database(), given.events()),
             emitter,
-            supervisors::wakeForOrders);
-    MoveStore moveStore = new MoveStore(given.database(), given.events());
+            supervisorRegistry::dispatchNow);
+    RegionMoveStore moveStore = new RegionMoveStore(given.database(), given.events());
     this.moves =
-        new RegionMoves(
+        new DefaultRegionMoveService(
             given.inventory(),
             given.watches(),
-            situation,
+            snapshotFactory,
             readiness,
             patroni,
             moveStore,
             emitter,
             given.ids());
-    this.moveSchedule =
-        new MoveSchedule(
+    this.regionMoveExecutor =
+        new RegionMoveExecutor(
             moves,
             moveStore,
-            orderService(),
+            operationService(),
             given.inventory(),
             given.watches(),
-            situation,
+            snapshotFactory,
             readiness,
             lease);
     this.appointments =
-        new StoredAppointments(
+        new DefaultSwitchoverScheduler(
             given.inventory(),
             given.watches(),
-            situation,
+            snapshotFactory,
             readiness,
             patroni,
             lease,
             orders(),
             given.authority(),
-            new AppointmentStore(given.database(), given.events()),
+            new ScheduledSwitchoverStore(given.database(), given.events()),
             emitter,
             given.ids(),
             given.time(),
@@ -312,22 +312,22 @@ public final class FailoverAssembly {
     this.jobs =
         new PeriodicJobRunner(
             List.of(
-                new Job("read the circuit breaker state", recordedBrake::read),
-                new Job("read the instances", () -> situation.observers(votes.observers())),
-                new Job("read the running failovers", supervisors::readRecords),
-                new Job("advance evacuations and failbacks", moveSchedule::tend),
-                new Job("start scheduled switchovers", appointments::tend),
-                new Job("read the pending operations", supervisors::readOrders),
-                new Job("rejoin former primaries", rejoiner::tend),
-                new Job("switch back after drills", drills::sendBack),
+                new Job("read the circuit breaker state", breakerService::read),
+                new Job("read the instances", () -> snapshotFactory.observers(jdbcVoteStore.observers())),
+                new Job("read the running failovers", supervisorRegistry::readRecords),
+                new Job("advance evacuations and failbacks", regionMoveExecutor::reconcile),
+                new Job("start scheduled switchovers", appointments::reconcile),
+                new Job("read the pending operations", supervisorRegistry::dispatchOperations),
+                new Job("rejoin former primaries", rejoinCoordinator::reconcile),
+                new Job("switch back after drills", drillSwitchback::submitDue),
                 new Job("expire approval requests", approvals::expire),
-                new Job("read the ownership records", titles::read)),
+                new Job("read the ownership records", ownershipStore::read)),
             errors,
-            given.control()::silent);
+            given.control()::reportUnavailable);
   }
 
   private boolean isNeeded() {
-    return situation.isAlone()
+    return snapshotFactory.isAlone()
         || given.watches().all().stream()
             .flatMap(seen -> seen.observations().nodes().stream())
             .anyMatch(node -> node.current().isPresent());
@@ -340,16 +340,16 @@ public final class FailoverAssembly {
     emitter.write(
         known.name(),
         "cluster.primary_adopted",
-        Actor.observer(given.watches().observer()),
+        Actor.observer(given.watches().instanceName()),
         null,
         "the control database lost the record that %s was published as the primary in term %d. The record was restored. Check that the control database uses synchronous replication"
             .formatted(primary, known.term()),
         Map.of("rule", "term-lost", "term", known.term(), "node", primary));
   }
 
-  private ClusterSupervisor supervisor(ClusterId cluster, ClusterSupervisor.Bell bell) {
+  private ClusterSupervisor supervisor(ClusterId cluster, ClusterSupervisor.WakeSignal wakeSignal) {
     return new ClusterSupervisor(
-        cluster, means(cluster), situation, readiness, decisionRecorder(), bell);
+        cluster, supervisorContext(cluster), snapshotFactory, readiness, decisionRecorder(), wakeSignal);
   }
 
   private DecisionRecorder decisionRecorder() {
@@ -357,25 +357,25 @@ public final class FailoverAssembly {
         given.listeners(),
         considered,
         given.threads(),
-        given.watches().observer(),
+        given.watches().instanceName(),
         given.ids(),
         given.time());
   }
 
-  private Means means(ClusterId cluster) {
-    return new Means(
+  private SupervisorContext supervisorContext(ClusterId cluster) {
+    return new SupervisorContext(
         given.watches(),
         ledger,
         lease,
-        new JdbcServers(
+        new JdbcNodeOperations(
             given.connections(),
-            new NodeKnowledge(given.watches(), cluster),
-            senders,
+            new ObservedNodeState(given.watches(), cluster),
+            walSenderBlocker,
             given.time()),
-        new VirtualTogether(given.threads()),
+        new VirtualThreadExecutor(given.threads()),
         emitter,
         given.time(),
-        Patience.DEFAULT,
+        StepTimeouts.DEFAULT,
         patroni,
         (action, error) -> errors.failed(action, nameOf(cluster), error));
   }
@@ -388,19 +388,19 @@ public final class FailoverAssembly {
         .orElseGet(cluster::toString);
   }
 
-  private Rejoiner rejoiner() {
+  private RejoinCoordinator rejoiner() {
     Optional<RejoinAction> rejoinAction =
         given
             .rejoinCommand()
             .map(words ->
                 new RejoinCommand(words, given.rejoinLimit(), given.time()).in(given.threads()));
-    return new Rejoiner(
-        ledger, given.watches(), lease, situation, readiness, rejoinAction, emitter, given.time());
+    return new RejoinCoordinator(
+        ledger, given.watches(), lease, snapshotFactory, readiness, rejoinAction, emitter, given.time());
   }
 
   /** What would be done if a primary were lost now. */
-  public Explanations explanations() {
-    return new Explainer(given.watches(), situation, readiness, given.controlRegion());
+  public PredictionService explanations() {
+    return new FailoverPredictor(given.watches(), snapshotFactory, readiness, given.controlRegion());
   }
 
   /** Sets the listener for readiness changes. */
@@ -412,24 +412,24 @@ public final class FailoverAssembly {
     return readiness;
   }
 
-  Supervisors supervisors() {
-    return supervisors;
+  SupervisorRegistry supervisors() {
+    return supervisorRegistry;
   }
 
-  public OrderService orderService() {
+  public OperationService operationService() {
     return orders();
   }
 
-  private RecordedOrders orders() {
-    return new RecordedOrders(
+  private DefaultOperationService orders() {
+    return new DefaultOperationService(
         given.inventory(),
-        new OrderCheck(Order.LIFTABLE),
-        new OrderPreview(given.watches(), situation, readiness, patroni),
+        new OperationValidator(ManualFailoverRequest.OVERRIDABLE),
+        new OperationPreview(given.watches(), snapshotFactory, readiness, patroni),
         new OperationStore(given.database(), given.events()),
         new OperationReader(given.database()),
         emitter,
         given.ids(),
-        supervisors::wakeForOrders);
+        supervisorRegistry::dispatchNow);
   }
 
   /**
@@ -437,57 +437,57 @@ public final class FailoverAssembly {
    *
    * @throws InventoryConflictException with Patroni's message if that fails
    */
-  public void pausing(PauseOrdered ordered) throws InterruptedException {
+  public void pausing(PauseRequested ordered) throws InterruptedException {
     Cluster cluster = ordered.cluster();
-    if (!patroni.decides(cluster.id())) {
+    if (!patroni.manages(cluster.id())) {
       return;
     }
-    Patroni.Answer answer = patroni.pause(cluster, ordered.paused());
-    if (!answer.done()) {
+    PatroniClient.PatroniResponse patroniResponse = patroni.pause(cluster, ordered.paused());
+    if (!patroniResponse.done()) {
       throw new InventoryConflictException(
           "",
           "Patroni was not %s: %s. If Patroni no longer manages %s, clear the cluster's patroni field first."
-              .formatted(ordered.paused() ? "paused" : "resumed", answer.words(), cluster.name()));
+              .formatted(ordered.paused() ? "paused" : "resumed", patroniResponse.words(), cluster.name()));
     }
   }
 
-  public MoveService moveService() {
+  public RegionMoveService moveService() {
     return moves;
   }
 
-  public Appointments appointments() {
+  public SwitchoverScheduler switchoverScheduler() {
     return appointments;
   }
 
-  public Approvals approvals() {
+  public ApprovalService approvals() {
     return approvals;
   }
 
-  public TakeOvers takeOvers() {
-    return new RecordedTakeOvers(readiness, titles, emitter);
+  public TakeoverService takeOvers() {
+    return new DefaultTakeoverService(readiness, ownershipStore, emitter);
   }
 
-  public StormBrakeService stormBrakeService() {
-    return recordedBrake;
+  public CircuitBreakerService circuitBreakerService() {
+    return breakerService;
   }
 
   /** Runs one periodic task. */
-  public void perform(Duty duty) {
-    switch (duty) {
+  public void perform(FailoverTask failoverTask) {
+    switch (failoverTask) {
       case LEAD -> run("renew the leader lease", this::renewLease);
       case RECORDS -> {
         if (given.control().migrated()) {
           jobs.runAll();
         }
       }
-      case RECONSIDER -> supervisors.wakeAll();
-      case REHEARSE -> supervisors.rehearse();
-      case REHEARSE_RECORDS -> supervisors.rehearseRecords();
-      case FENCES -> fenceKeeper.tend();
-      case SLOTS -> run("maintain replication slots", slotKeeper::tend);
+      case RECONSIDER -> supervisorRegistry.wakeAll();
+      case REHEARSE -> supervisorRegistry.warmUp();
+      case REHEARSE_RECORDS -> supervisorRegistry.dryRunRecords();
+      case FENCES -> fenceMonitor.reconcile();
+      case SLOTS -> run("maintain replication slots", slotReconciler::reconcile);
       case READINESS -> {
-        if (titles.known()) {
-          readiness.tend();
+        if (ownershipStore.known()) {
+          readiness.checkDueClusters();
         }
       }
     }
@@ -495,23 +495,23 @@ public final class FailoverAssembly {
 
   /** Passes an observation to its supervisor without blocking. */
   public void observed(ClusterObserved observed) {
-    supervisors.observed(observed);
+    supervisorRegistry.observed(observed);
   }
 
   /** Clusters came, went, or changed. */
   public void inventoryChanged() {
-    supervisors.reconcile();
+    supervisorRegistry.reconcile();
   }
 
   /** Waits for running failovers, stops the supervisors and releases the leader lease. */
   public void stop() {
-    supervisors.takeNoOrders();
+    supervisorRegistry.stopDispatching();
     try {
       awaitEnds();
     } catch (InterruptedException now) {
       Thread.currentThread().interrupt();
     }
-    supervisors.stopAll();
+    supervisorRegistry.stopAll();
     run("release the leader lease", lease::release);
   }
 
@@ -523,15 +523,15 @@ public final class FailoverAssembly {
     long begun = given.time().nanoTime();
     long led = begun;
     long now = begun;
-    while (!supervisors.haveEnded() && now - begun < ENDS.toNanos()) {
-      if (!situation.isActing()) {
-        supervisors.end();
+    while (!supervisorRegistry.haveEnded() && now - begun < STOP_TIMEOUT.toNanos()) {
+      if (!snapshotFactory.isActing()) {
+        supervisorRegistry.end();
       }
-      if (situation.isActing() && now - led >= Duty.LEAD.every().toNanos()) {
+      if (snapshotFactory.isActing() && now - led >= FailoverTask.LEAD.every().toNanos()) {
         led = now;
-        perform(Duty.LEAD);
-        run("read the running failovers", supervisors::readRecords);
-        supervisors.wakeAll();
+        perform(FailoverTask.LEAD);
+        run("read the running failovers", supervisorRegistry::readRecords);
+        supervisorRegistry.wakeAll();
       }
       given.time().sleep(Duration.ofMillis(20));
       now = given.time().nanoTime();
@@ -541,10 +541,10 @@ public final class FailoverAssembly {
   /** Any SQL error here counts as an outage, because no failover can start without the lease. */
   private void renewLease() throws SQLException {
     try {
-      candidacy.renew();
-      given.control().answered();
+      leaderElection.renew();
+      given.control().reportAvailable();
     } catch (SQLException error) {
-      given.control().silent(String.valueOf(error.getMessage()));
+      given.control().reportUnavailable(String.valueOf(error.getMessage()));
       throw error;
     }
   }

@@ -12,28 +12,28 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.failover.api.Appointments;
-import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.Authority;
-import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.failover.api.MoveService;
-import org.failoverdashboard.failover.api.Observers;
-import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.StormBrakeService;
-import org.failoverdashboard.failover.api.TakeOvers;
-import org.failoverdashboard.failover.internal.observers.Presence;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.TakeoverService;
+import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Produces the failover module's CDI beans. */
@@ -51,21 +51,21 @@ class FailoverBeans {
       EventStore store,
       ControlDatabase control,
       @ConfigProperty(name = "failover.db.region") Optional<String> controlRegion,
-      ClusterWatches watches,
+      MonitoringService watches,
       NodeConnections connections,
       Inventory inventory,
-      Sealer sealer,
-      Authority authority,
+      SecretCipher secretCipher,
+      SwitchoverPermission switchoverPermission,
       @ConfigProperty(name = "failover.rejoin.command") Optional<String> rejoinCommand,
       @ConfigProperty(name = "failover.rejoin.limit", defaultValue = "PT4H") Duration rejoinLimit,
-      Simulations simulations,
+      FaultSimulationService simulationService,
       Event<DomainEvent> events,
       Event<ReadinessChanged> readiness,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     FailoverAssembly failover =
         new FailoverAssembly(
-            new FailoverAssembly.Surroundings(
+            new FailoverAssembly.FailoverDependencies(
                 database,
                 store,
                 control,
@@ -73,26 +73,26 @@ class FailoverBeans {
                 watches,
                 connections,
                 inventory,
-                sealer,
-                authority,
+                secretCipher,
+                switchoverPermission,
                 rejoinCommand,
                 rejoinLimit,
-                new DrillMarker(simulations::running, events::fire),
+                new DrillMarker(simulationService::running, events::fire),
                 threads,
-                ids,
+                idGenerator,
                 time));
     failover.onReadiness(readiness::fire);
     return failover;
   }
 
-  static void pausing(@Observes PauseOrdered ordered, FailoverAssembly failover)
+  static void pausing(@Observes PauseRequested ordered, FailoverAssembly failover)
       throws InterruptedException {
     failover.pausing(ordered);
   }
 
   @Produces
   @Singleton
-  Explanations explanations(FailoverAssembly failover) {
+  PredictionService explanations(FailoverAssembly failover) {
     return failover.explanations();
   }
 
@@ -104,54 +104,54 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  Supervisors supervisors(FailoverAssembly failover) {
+  SupervisorRegistry supervisors(FailoverAssembly failover) {
     return failover.supervisors();
   }
 
   @Produces
   @Singleton
-  OrderService orderService(FailoverAssembly failover) {
-    return failover.orderService();
+  OperationService orderService(FailoverAssembly failover) {
+    return failover.operationService();
   }
 
   @Produces
   @Singleton
-  MoveService moveService(FailoverAssembly failover) {
+  RegionMoveService moveService(FailoverAssembly failover) {
     return failover.moveService();
   }
 
   @Produces
   @Singleton
-  Appointments appointments(FailoverAssembly failover) {
-    return failover.appointments();
+  SwitchoverScheduler appointments(FailoverAssembly failover) {
+    return failover.switchoverScheduler();
   }
 
   @Produces
   @Singleton
-  Approvals approvals(FailoverAssembly failover) {
+  ApprovalService approvals(FailoverAssembly failover) {
     return failover.approvals();
   }
 
   @Produces
   @Singleton
-  TakeOvers takeOvers(FailoverAssembly failover) {
+  TakeoverService takeOvers(FailoverAssembly failover) {
     return failover.takeOvers();
   }
 
   @Produces
   @Singleton
-  StormBrakeService stormBrakeService(FailoverAssembly failover) {
-    return failover.stormBrakeService();
+  CircuitBreakerService stormBrakeService(FailoverAssembly failover) {
+    return failover.circuitBreakerService();
   }
 
   @Produces
   @Singleton
-  @Typed({Presence.class, Observers.class})
-  Presence presence(
+  @Typed({InstanceHeartbeat.class, InstanceRegistry.class})
+  InstanceHeartbeat presence(
       @ConfigProperty(name = "failover.observer.region") Optional<String> region,
-      ClusterWatches watches,
-      Ids ids,
+      MonitoringService watches,
+      IdGenerator idGenerator,
       Time time) {
-    return new Presence(database, ids.next(), watches.observer(), region.orElse(null), time);
+    return new InstanceHeartbeat(database, idGenerator.next(), watches.instanceName(), region.orElse(null), time);
   }
 }

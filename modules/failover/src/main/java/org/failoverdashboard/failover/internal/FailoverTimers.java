@@ -17,7 +17,7 @@ import jakarta.ejb.TransactionAttributeType;
 import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
-import org.failoverdashboard.failover.internal.FailoverAssembly.Duty;
+import org.failoverdashboard.failover.internal.FailoverAssembly.FailoverTask;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
 /** Runs the failover module's periodic tasks on EJB timers, and forwards inventory changes. */
@@ -37,14 +37,14 @@ public class FailoverTimers {
   @PostConstruct
   void start() {
     failover.inventoryChanged();
-    for (Duty duty : Duty.values()) {
-      timers.createIntervalTimer(0, duty.every().toMillis(), new TimerConfig(duty.name(), false));
+    for (FailoverTask failoverTask : FailoverTask.values()) {
+      timers.createIntervalTimer(0, failoverTask.every().toMillis(), new TimerConfig(failoverTask.name(), false));
     }
   }
 
   @Timeout
   void due(Timer timer) {
-    failover.perform(Duty.valueOf((String) timer.getInfo()));
+    failover.perform(FailoverTask.valueOf((String) timer.getInfo()));
   }
 
   /** Public, as an EJB's observers must be. */

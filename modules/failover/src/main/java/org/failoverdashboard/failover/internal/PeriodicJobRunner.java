@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.FailoverLogException;
 
 /** Runs periodic jobs on the control database, so that a failing job cannot block the others. */
 final class PeriodicJobRunner {
@@ -17,7 +17,7 @@ final class PeriodicJobRunner {
   /** The code of a job. */
   @FunctionalInterface
   interface Task {
-    void run() throws SQLException, LedgerException;
+    void run() throws SQLException, FailoverLogException;
   }
 
   /** A task with a verb phrase that names it in the log. */
@@ -58,7 +58,7 @@ final class PeriodicJobRunner {
   boolean run(Job job) {
     try {
       job.task().run();
-    } catch (SQLException | LedgerException | RuntimeException error) {
+    } catch (SQLException | FailoverLogException | RuntimeException error) {
       errors.failed(job.action(), null, error);
       if (isOutage(error)) {
         outage.accept(String.valueOf(error.getMessage()));

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +45,8 @@ final class RateLimitedErrorLog {
     SQLException sql = sqlCause(error);
     boolean bug = sql == null && error instanceof RuntimeException;
     boolean superseded =
-        error instanceof LedgerException ledger
-            && ledger.kind() == LedgerException.Kind.NOT_LEADING;
+        error instanceof FailoverLogException ledger
+            && ledger.kind() == FailoverLogException.Kind.NOT_LEADING;
     Level level = bug ? Level.ERROR : superseded ? Level.INFO : Level.WARNING;
     String kind = sql == null ? error.getClass().getName() : "SQLSTATE " + sql.getSQLState();
     long count = countIfDue(new Key(action, level, kind));

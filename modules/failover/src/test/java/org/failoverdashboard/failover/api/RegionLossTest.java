@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -22,23 +22,23 @@ class RegionLossTest {
             RegionLoss.of(
                 "eu",
                 List.of(
-                    explanation("replaced", true, Outcome.FAIL_OVER, null),
-                    explanation("replaced-and-waiting", true, Outcome.FAIL_OVER, WAITS),
-                    explanation("refused", true, Outcome.REFUSE, null),
-                    explanation("managed", true, Outcome.REFUSE, null, "managed-elsewhere"),
-                    explanation("degraded", false, Outcome.WATCH, null),
-                    explanation("alone", false, Outcome.WATCH, WAITS))))
+                    explanation("replaced", true, DecisionOutcome.FAIL_OVER, null),
+                    explanation("replaced-and-waiting", true, DecisionOutcome.FAIL_OVER, WAITS),
+                    explanation("refused", true, DecisionOutcome.REFUSE, null),
+                    explanation("managed", true, DecisionOutcome.REFUSE, null, "managed-elsewhere"),
+                    explanation("degraded", false, DecisionOutcome.WATCH, null),
+                    explanation("alone", false, DecisionOutcome.WATCH, WAITS))))
         .isEqualTo(new RegionLoss("eu", 4, 2, List.of("alone", "refused", "replaced-and-waiting")));
   }
 
-  private static Explanation explanation(
+  private static FailoverPrediction explanation(
       String name,
       boolean losesPrimary,
-      Outcome outcome,
+      DecisionOutcome outcome,
       @Nullable String waits,
       String... guards) {
-    List<Veto> vetoes = List.of(guards).stream().map(guard -> new Veto(guard, "", "")).toList();
-    return new Explanation(
+    List<GuardVeto> vetoes = List.of(guards).stream().map(guard -> new GuardVeto(guard, "", "")).toList();
+    return new FailoverPrediction(
         new Cluster(
             new ClusterId(new UUID(0, 1)), name, Policy.DEFAULT, List.of(), 1, null, false, 1),
         losesPrimary,

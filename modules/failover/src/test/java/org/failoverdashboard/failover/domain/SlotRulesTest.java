@@ -31,7 +31,7 @@ class SlotRulesTest {
   private final Node alpha = node("alpha", 1, Promotion.ALLOWED, false);
   private Node beta = node("beta", 2, Promotion.ALLOWED, false);
   private Node gamma = node("gamma", 3, Promotion.ALLOWED, false);
-  private final Map<String, List<Slot>> slots = new HashMap<>();
+  private final Map<String, List<ReplicationSlot>> slots = new HashMap<>();
   private final Map<NodeId, String> known = new HashMap<>();
   private final List<String> silent = new ArrayList<>();
   private boolean primaryWrites = true;
@@ -62,8 +62,8 @@ class SlotRulesTest {
   @Test
   void advancesAStandbysSlotUpToItsReplayPosition() {
     complete();
-    holds("beta", new Slot("gamma", false, new Lsn(40), 60, false, false));
-    holds("gamma", new Slot("beta", false, new Lsn(40), 60, false, false));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(40), 60, false, false));
+    holds("gamma", new ReplicationSlot("beta", false, new Lsn(40), 60, false, false));
 
     assertThat(tasks())
         .containsExactlyInAnyOrder(
@@ -76,8 +76,8 @@ class SlotRulesTest {
     complete();
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(40), 60, false, false),
-        new Slot("gamma", false, new Lsn(1), 99, false, false));
+        new ReplicationSlot("beta", true, new Lsn(40), 60, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(1), 99, false, false));
 
     assertThat(tasks()).isEmpty();
   }
@@ -88,8 +88,8 @@ class SlotRulesTest {
     cascade();
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT + 1, false, false));
     assertThat(tasks()).containsExactly(new Advance(alpha, "gamma", new Lsn(80)));
 
     silent.add("gamma");
@@ -104,8 +104,8 @@ class SlotRulesTest {
     cascade();
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, new Lsn(80), 0, false, true));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
 
     assertThat(tasks()).singleElement().isInstanceOf(Renew.class).extracting("on").isEqualTo(alpha);
   }
@@ -116,8 +116,8 @@ class SlotRulesTest {
     silent.add("gamma");
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, null, 0, true, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, null, 0, true, false));
 
     assertThat(tasks()).containsExactly(new Drop(alpha, "gamma", "it was invalidated"));
   }
@@ -127,9 +127,9 @@ class SlotRulesTest {
     complete();
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", true, new Lsn(80), 0, false, false),
-        new Slot("backup", false, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("backup", false, new Lsn(1), LIMIT + 1, false, false));
 
     assertThat(tasks())
         .singleElement()
@@ -143,8 +143,8 @@ class SlotRulesTest {
     complete();
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", true, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", true, new Lsn(1), LIMIT + 1, false, false));
 
     assertThat(tasks()).isEmpty();
   }
@@ -155,20 +155,20 @@ class SlotRulesTest {
     silent.add("gamma");
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, new Lsn(1), LIMIT / 2, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT / 2, false, false));
     assertThat(tasks()).isEmpty();
 
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, new Lsn(1), LIMIT / 2 + 1, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT / 2 + 1, false, false));
     assertThat(tasks()).singleElement().isInstanceOf(Warn.class);
 
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT + 1, false, false));
     assertThat(tasks())
         .singleElement()
         .isEqualTo(
@@ -193,8 +193,8 @@ class SlotRulesTest {
     complete();
     holds(
         "beta",
-        new Slot("gamma", false, new Lsn(80), 0, false, false),
-        new Slot("beta", false, new Lsn(1), 9, false, false));
+        new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false),
+        new ReplicationSlot("beta", false, new Lsn(1), 9, false, false));
 
     assertThat(tasks()).containsExactly(new Drop(beta, "beta", "beta does not stream from itself"));
   }
@@ -207,9 +207,9 @@ class SlotRulesTest {
     awaited = Set.of("alpha", "beta", "gamma");
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", true, new Lsn(80), 0, false, false),
-        new Slot("alpha", false, new Lsn(1), 99, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("alpha", false, new Lsn(1), 99, false, false));
 
     assertThat(tasks()).containsExactly(new Advance(alpha, "alpha", new Lsn(100)));
   }
@@ -229,10 +229,10 @@ class SlotRulesTest {
   void relayKeepsTheSlotOfItsDownstream() {
     cascade();
     beta = node("beta", 2, Promotion.NEVER, false);
-    holds("beta", new Slot("gamma", false, new Lsn(75), 0, false, false));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, false));
     assertThat(tasks()).isEmpty();
 
-    holds("beta", new Slot("gamma", false, new Lsn(75), 0, false, true));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, true));
     assertThat(tasks())
         .containsExactly(
             new Warn(
@@ -240,7 +240,7 @@ class SlotRulesTest {
                 "gamma",
                 "it is inactive, and it keeps VACUUM on the primary from removing rows"));
 
-    holds("beta", new Slot("gamma", false, new Lsn(75), LIMIT + 1, false, true));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), LIMIT + 1, false, true));
     assertThat(tasks()).singleElement().isInstanceOf(Drop.class);
   }
 
@@ -248,7 +248,7 @@ class SlotRulesTest {
   @Test
   void keepsTheSlotOfADisconnectedCascade() {
     cascade();
-    holds("beta", new Slot("gamma", false, new Lsn(75), 0, false, true));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, true));
     assertThat(tasks()).as("it is up").containsExactly(new Advance(beta, "gamma", new Lsn(80)));
 
     silent.add("gamma");
@@ -261,8 +261,8 @@ class SlotRulesTest {
     complete();
     holds(
         "alpha",
-        new Slot("beta", false, null, 0, true, false),
-        new Slot("gamma", true, new Lsn(80), 0, true, false));
+        new ReplicationSlot("beta", false, null, 0, true, false),
+        new ReplicationSlot("gamma", true, new Lsn(80), 0, true, false));
 
     assertThat(tasks())
         .containsExactly(
@@ -274,7 +274,7 @@ class SlotRulesTest {
   @Test
   void recreatesASlotThatReservesNoWal() {
     complete();
-    holds("beta", new Slot("gamma", false, null, 0, false, false));
+    holds("beta", new ReplicationSlot("gamma", false, null, 0, false, false));
 
     assertThat(tasks()).containsExactly(new Renew(beta, "gamma", "it reserved no WAL"));
   }
@@ -285,8 +285,8 @@ class SlotRulesTest {
     silent.add("gamma");
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, null, 0, true, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, null, 0, true, false));
 
     assertThat(tasks())
         .containsExactly(
@@ -299,10 +299,10 @@ class SlotRulesTest {
     complete();
     holds(
         "alpha",
-        new Slot("beta", false, new Lsn(80), 0, false, true),
-        new Slot("gamma", true, new Lsn(80), 0, false, true));
-    holds("beta", new Slot("gamma", false, new Lsn(80), 0, false, true));
-    holds("gamma", new Slot("backup", false, new Lsn(80), 0, false, true));
+        new ReplicationSlot("beta", false, new Lsn(80), 0, false, true),
+        new ReplicationSlot("gamma", true, new Lsn(80), 0, false, true));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
+    holds("gamma", new ReplicationSlot("backup", false, new Lsn(80), 0, false, true));
 
     assertThat(tasks())
         .satisfiesExactlyInAnyOrder(
@@ -321,8 +321,8 @@ class SlotRulesTest {
     known.put(alpha.id(), "alpha");
     holds(
         "beta",
-        new Slot("gamma", false, new Lsn(80), 0, false, false),
-        new Slot("alpha", false, new Lsn(80), 0, false, true));
+        new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false),
+        new ReplicationSlot("alpha", false, new Lsn(80), 0, false, true));
 
     assertThat(tasks())
         .filteredOn(Renew.class::isInstance)
@@ -353,22 +353,22 @@ class SlotRulesTest {
   private void complete() {
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", true, new Lsn(80), 0, false, false));
-    holds("beta", new Slot("gamma", false, new Lsn(80), 0, false, false));
-    holds("gamma", new Slot("beta", false, new Lsn(80), 0, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false));
+    holds("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
+    holds("gamma", new ReplicationSlot("beta", false, new Lsn(80), 0, false, false));
   }
 
   private void cascade() {
     complete();
     holds(
         "alpha",
-        new Slot("beta", true, new Lsn(80), 0, false, false),
-        new Slot("gamma", false, new Lsn(80), 0, false, false));
-    holds("beta", new Slot("gamma", true, new Lsn(75), 0, false, false));
+        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
+        new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
+    holds("beta", new ReplicationSlot("gamma", true, new Lsn(75), 0, false, false));
   }
 
-  private void holds(String node, Slot... held) {
+  private void holds(String node, ReplicationSlot... held) {
     slots.put(node, new ArrayList<>(List.of(held)));
   }
 
@@ -383,21 +383,21 @@ class SlotRulesTest {
             alpha.id(),
             false,
             1);
-    List<SlotServer> servers = new ArrayList<>();
+    List<ServerSlotState> servers = new ArrayList<>();
     add(servers, server(alpha, !primaryWrites, "", 100, 100));
     add(servers, server(beta, true, "beta", 100, 90));
     add(servers, server(gamma, true, "gamma", 80, 70));
     return SlotRules.tasks(cluster, servers, known);
   }
 
-  private void add(List<SlotServer> servers, SlotServer server) {
+  private void add(List<ServerSlotState> servers, ServerSlotState server) {
     if (!silent.contains(server.node().name())) {
       servers.add(server);
     }
   }
 
-  private SlotServer server(Node node, boolean standby, String slot, long flushed, long replayed) {
-    return new SlotServer(
+  private ServerSlotState server(Node node, boolean standby, String slot, long flushed, long replayed) {
+    return new ServerSlotState(
         node,
         standby,
         slot,

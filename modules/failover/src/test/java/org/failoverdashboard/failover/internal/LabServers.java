@@ -81,7 +81,7 @@ public final class LabServers {
     }
 
     @Override
-    public <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException {
+    public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
       try (Connection connection = connect(node)) {
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
         return work.on(connection);
@@ -89,7 +89,7 @@ public final class LabServers {
     }
 
     @Override
-    public <T> T in(String database, Node node, Duration timeout, Work<T> work)
+    public <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work)
         throws SQLException {
       String url = "jdbc:postgresql://" + node.address() + "/" + database;
       try (Connection connection = DriverManager.getConnection(url, user, password)) {
@@ -98,7 +98,7 @@ public final class LabServers {
     }
 
     @Override
-    public Connection asReceiver(Node node) throws SQLException {
+    public Connection openReplicationConnection(Node node) throws SQLException {
       return DriverManager.getConnection(
           "jdbc:postgresql://%s/postgres?ApplicationName=failover-dashboard&%s"
               .formatted(node.address(), AS_RECEIVER),

@@ -7,7 +7,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.network.HostPort;
@@ -57,7 +57,7 @@ public abstract class OneCluster {
   }
 
   public static Node node(String name, int number) {
-    return Nodes.node(new UUID(0, number), name, "here", new HostPort(name, 5432));
+    return NodeFixtures.node(new UUID(0, number), name, "here", new HostPort(name, 5432));
   }
 
   /** The session is killed between the change and its event. */

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
 import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,8 @@ class PeriodicJobRunnerTest implements Time {
   void statementErrorIsLoggedWithoutAnOutageAndLaterJobsRun() {
     runner(
             () -> {
-              throw new LedgerException(
-                  LedgerException.Kind.UNAVAILABLE, "denied", new SQLException("", "42501"));
+              throw new FailoverLogException(
+                  FailoverLogException.Kind.UNAVAILABLE, "denied", new SQLException("", "42501"));
             })
         .runAll();
 

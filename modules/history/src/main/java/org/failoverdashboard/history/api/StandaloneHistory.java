@@ -4,24 +4,24 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.audit.Audit;
-import org.failoverdashboard.history.api.charts.Charts;
-import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.history.api.charts.SampleLevel;
-import org.failoverdashboard.history.api.events.ChainReport;
-import org.failoverdashboard.history.api.incidents.IncidentReports;
-import org.failoverdashboard.history.api.past.InventoryProof;
-import org.failoverdashboard.history.domain.charts.Levels;
+import org.failoverdashboard.history.api.audit.AuditLog;
+import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.history.api.incidents.IncidentReportService;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.internal.audit.StoredAudit;
+import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.events.ChainWalk;
+import org.failoverdashboard.history.internal.events.HashChainVerifier;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.incidents.StoredReports;
+import org.failoverdashboard.history.internal.incidents.JdbcIncidentReportService;
 import org.failoverdashboard.history.internal.past.InventoryReplay;
-import org.failoverdashboard.history.internal.samples.RollUp;
+import org.failoverdashboard.history.internal.samples.SampleRollup;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -35,9 +35,9 @@ public final class StandaloneHistory {
   private final EventReader reader;
   private final SampleStore samples;
   private final SamplePartitions partitions;
-  private final RollUp rollUp;
-  private final Charts charts;
-  private final Audit audit;
+  private final SampleRollup sampleRollup;
+  private final ChartService chartService;
+  private final AuditLog auditLog;
   private final Time time;
 
   public StandaloneHistory(DataSource control, String observer, Time time) {
@@ -45,9 +45,9 @@ public final class StandaloneHistory {
     this.reader = new EventReader(control);
     this.samples = new SampleStore(control, observer);
     this.partitions = new SamplePartitions(control);
-    this.rollUp = new RollUp(control);
-    this.charts = new ChartReader(control, observer, Levels.DEFAULT, time);
-    this.audit = new StoredAudit(control);
+    this.sampleRollup = new SampleRollup(control);
+    this.chartService = new ChartReader(control, observer, SampleRetentionPolicy.DEFAULT, time);
+    this.auditLog = new JdbcAuditLog(control);
     this.time = time;
   }
 
@@ -57,8 +57,8 @@ public final class StandaloneHistory {
    * @param until the last position to check; null for all
    * @throws SQLException if the database is unavailable or has no event store
    */
-  public static ChainReport verify(DataSource control, @Nullable Long until) throws SQLException {
-    return new ChainWalk(control).walk(until);
+  public static HashChainReport verify(DataSource control, @Nullable Long until) throws SQLException {
+    return new HashChainVerifier(control).walk(until);
   }
 
   /**
@@ -69,7 +69,7 @@ public final class StandaloneHistory {
    *
    * @throws SQLException if the database is unavailable or has no event store
    */
-  public static InventoryProof proveInventory(DataSource control) throws SQLException {
+  public static InventoryVerification verifyInventory(DataSource control) throws SQLException {
     return new InventoryReplay(control).compare();
   }
 
@@ -79,32 +79,32 @@ public final class StandaloneHistory {
   }
 
   /** Writes a batch of samples for the first time. */
-  public void write(List<Sample> batch) throws SQLException {
+  public void write(List<NodeSample> batch) throws SQLException {
     samples.append(batch);
   }
 
   /** Creates the missing partitions for a time range. */
-  public void makePartitions(SampleLevel level, Instant from, Instant to) throws SQLException {
+  public void createPartitions(SampleResolution level, Instant from, Instant to) throws SQLException {
     partitions.make(level, from, to);
   }
 
   /** Runs the pending rollups and returns the number of buckets processed. */
   public int rollUp() throws SQLException {
-    return rollUp.all(Integer.MAX_VALUE);
+    return sampleRollup.all(Integer.MAX_VALUE);
   }
 
-  public Charts charts() {
-    return charts;
+  public ChartService charts() {
+    return chartService;
   }
 
-  public Audit audit() {
-    return audit;
+  public AuditLog audit() {
+    return auditLog;
   }
 
   /** Returns a report service that reads only stored events. */
-  public IncidentReports reports(Inventory inventory) {
-    return new StoredReports(
-        reader, new RecentHistory(RecentHistory.Listener.NONE), charts, inventory, time);
+  public IncidentReportService reports(Inventory inventory) {
+    return new JdbcIncidentReportService(
+        reader, new RecentHistory(RecentHistory.Listener.NONE), chartService, inventory, time);
   }
 
   /** Reads one page of a stream and returns its size. */

@@ -2,7 +2,7 @@ package org.failoverdashboard.history.api;
 
 import java.nio.file.Path;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.events.Durability;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventAppender;
@@ -11,7 +11,7 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.events.StoreFollower;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Time;
@@ -44,7 +44,7 @@ public final class StandaloneRecorder implements AutoCloseable {
         new EventWriter(
             queue,
             new EventAppender(control),
-            new StoreFollower(reader, recent),
+            new EventStorePoller(reader, recent),
             new Migrated(),
             DiskEventJournal.in(journal, JOURNAL_BYTES),
             time);
@@ -55,7 +55,7 @@ public final class StandaloneRecorder implements AutoCloseable {
     recorder.record(event);
   }
 
-  public Durability durability() {
+  public EventDurability durability() {
     return writer;
   }
 
@@ -77,9 +77,9 @@ public final class StandaloneRecorder implements AutoCloseable {
     }
 
     @Override
-    public void answered() {}
+    public void reportAvailable() {}
 
     @Override
-    public void silent(String reason) {}
+    public void reportUnavailable(String reason) {}
   }
 }

@@ -15,24 +15,24 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.history.api.audit.Audit;
-import org.failoverdashboard.history.api.charts.Charts;
+import org.failoverdashboard.history.api.audit.AuditLog;
+import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
-import org.failoverdashboard.history.api.events.Durability;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
-import org.failoverdashboard.history.api.incidents.IncidentNotes;
-import org.failoverdashboard.history.api.incidents.IncidentReports;
-import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.history.api.incidents.ReportSource;
-import org.failoverdashboard.history.api.past.Past;
-import org.failoverdashboard.history.api.past.Redecisions;
-import org.failoverdashboard.history.domain.charts.Levels;
-import org.failoverdashboard.history.internal.audit.StoredAudit;
+import org.failoverdashboard.history.api.incidents.IncidentNoteService;
+import org.failoverdashboard.history.api.incidents.IncidentReportService;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.api.incidents.HistoryReadSource;
+import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.history.api.past.DecisionReplayService;
+import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
+import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.charts.ReplicaSource;
+import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventJournal;
@@ -41,15 +41,15 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.events.StoreFollower;
-import org.failoverdashboard.history.internal.incidents.RecordedNotes;
-import org.failoverdashboard.history.internal.incidents.StoredReports;
-import org.failoverdashboard.history.internal.past.PastNumbers;
-import org.failoverdashboard.history.internal.past.ReadPermits;
-import org.failoverdashboard.history.internal.past.StoredPast;
-import org.failoverdashboard.history.internal.past.StoredRedecisions;
-import org.failoverdashboard.history.internal.past.ViewReader;
-import org.failoverdashboard.history.internal.past.ViewRecorder;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
+import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteService;
+import org.failoverdashboard.history.internal.incidents.JdbcIncidentReportService;
+import org.failoverdashboard.history.internal.past.PastSampleReader;
+import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
+import org.failoverdashboard.history.internal.past.JdbcPointInTimeService;
+import org.failoverdashboard.history.internal.past.JdbcDecisionReplayService;
+import org.failoverdashboard.history.internal.past.ClusterViewReader;
+import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.samples.DiskSampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
@@ -60,7 +60,7 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.CurrentRequest;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Produces the CDI beans of the history module and passes events to its recorders. */
@@ -73,20 +73,20 @@ class HistoryBeans {
   private DataSource replica;
 
   /** Shared by playback and decision replay. */
-  private final ReadPermits lookingBack = new ReadPermits(2, Duration.ofSeconds(5));
+  private final HistoryQueryLimiter lookingBack = new HistoryQueryLimiter(2, Duration.ofSeconds(5));
 
   /** Records an event after its transaction commits, or immediately if there is no transaction. */
   void happened(
       @Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event,
       EventRecorder recorder) {
-    recorder.record(CurrentRequest.mark(event));
+    recorder.record(CurrentRequest.correlate(event));
   }
 
-  void changed(@Observes ClusterViewChanged changed, ViewRecorder recorder) {
+  void changed(@Observes ClusterViewChanged changed, ClusterViewRecorder recorder) {
     recorder.changed(changed);
   }
 
-  /** Also used by alerting. Inject {@link ReplicaSource} to read from the replica. */
+  /** Also used by alerting. Inject {@link ReplicaRoutingDataSource} to read from the replica. */
   @Produces
   @Singleton
   DataSource control() {
@@ -98,13 +98,13 @@ class HistoryBeans {
    */
   @Produces
   @Singleton
-  @Typed({ReplicaSource.class, ReportSource.class})
-  ReplicaSource reports(
+  @Typed({ReplicaRoutingDataSource.class, HistoryReadSource.class})
+  ReplicaRoutingDataSource reports(
       @ConfigProperty(name = "failover.replica.host") Optional<String> host,
       @ConfigProperty(name = "failover.replica.oldest-ms", defaultValue = "10000") int oldestMs,
       Time time) {
     boolean configured = host.filter(name -> !name.isBlank()).isPresent();
-    return new ReplicaSource(
+    return new ReplicaRoutingDataSource(
         control, configured ? replica : null, Duration.ofMillis(oldestMs), time);
   }
 
@@ -131,7 +131,7 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  @Typed({EventWriter.class, EventBacklog.class, Durability.class})
+  @Typed({EventWriter.class, EventBacklog.class, EventDurability.class})
   EventWriter writer(
       EventQueue queue,
       EventReader reader,
@@ -142,7 +142,7 @@ class HistoryBeans {
     return new EventWriter(
         queue,
         new EventAppender(control),
-        new StoreFollower(reader, recent),
+        new EventStorePoller(reader, recent),
         database,
         journals.events(),
         time);
@@ -163,43 +163,43 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  Levels levels(
+  SampleRetentionPolicy levels(
       @ConfigProperty(name = "failover.history.keep-raw-days", defaultValue = "7") int raw,
       @ConfigProperty(name = "failover.history.keep-minutes-days", defaultValue = "90") int minutes,
       @ConfigProperty(name = "failover.history.keep-hours-days", defaultValue = "731") int hours) {
-    return Levels.of(Duration.ofDays(raw), Duration.ofDays(minutes), Duration.ofDays(hours));
+    return SampleRetentionPolicy.of(Duration.ofDays(raw), Duration.ofDays(minutes), Duration.ofDays(hours));
   }
 
   @Produces
   @Singleton
-  Charts charts(
-      ReplicaSource replicaSource,
+  ChartService charts(
+      ReplicaRoutingDataSource dataSource,
       @ConfigProperty(name = "failover.observer") String observer,
-      Levels levels,
+      SampleRetentionPolicy retentionPolicy,
       Time time) {
-    return new ChartReader(replicaSource, observer, levels, time);
+    return new ChartReader(dataSource, observer, retentionPolicy, time);
   }
 
   @Produces
   @Singleton
-  Redecisions redecisions() {
-    return new StoredRedecisions(new ViewReader(control), lookingBack);
+  DecisionReplayService redecisions() {
+    return new JdbcDecisionReplayService(new ClusterViewReader(control), lookingBack);
   }
 
   @Produces
   @Singleton
-  Past past(
+  PointInTimeService past(
       EventReader reader,
-      Charts charts,
-      Levels levels,
+      ChartService chartService,
+      SampleRetentionPolicy retentionPolicy,
       Inventory inventory,
       @ConfigProperty(name = "failover.observer") String observer,
       Time time) {
-    return new StoredPast(
+    return new JdbcPointInTimeService(
         reader,
-        new ViewReader(control),
-        new PastNumbers(control, levels),
-        charts,
+        new ClusterViewReader(control),
+        new PastSampleReader(control, retentionPolicy),
+        chartService,
         inventory::regions,
         lookingBack,
         observer,
@@ -208,36 +208,36 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  IncidentReports incidentReports(
-      ReplicaSource replicaSource,
+  IncidentReportService incidentReports(
+      ReplicaRoutingDataSource dataSource,
       RecentHistory recent,
-      Charts charts,
+      ChartService chartService,
       Inventory inventory,
       Time time) {
-    return new StoredReports(new EventReader(replicaSource), recent, charts, inventory, time);
+    return new JdbcIncidentReportService(new EventReader(dataSource), recent, chartService, inventory, time);
   }
 
   @Produces
   @Singleton
-  IncidentNotes notes(
-      Incidents incidents,
+  IncidentNoteService notes(
+      IncidentService incidentService,
       EventReader reader,
       RecentHistory recent,
-      Charts charts,
+      ChartService chartService,
       Inventory inventory,
       Event<DomainEvent> happened,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     // Read from the primary, because a follow-up can be completed right after it is added.
-    StoredReports reports = new StoredReports(reader, recent, charts, inventory, time);
-    return new RecordedNotes(
-        incidents, reports::own, happened::fire, new EventAppender(control), ids, time);
+    JdbcIncidentReportService reports = new JdbcIncidentReportService(reader, recent, chartService, inventory, time);
+    return new DefaultIncidentNoteService(
+        incidentService, reports::eventsOf, happened::fire, new EventAppender(control), idGenerator, time);
   }
 
   @Produces
   @Singleton
-  Audit audit(ReplicaSource replicaSource) {
-    return new StoredAudit(replicaSource);
+  AuditLog audit(ReplicaRoutingDataSource dataSource) {
+    return new JdbcAuditLog(dataSource);
   }
 
   /** The disk buffers used while the control database is unavailable. */

@@ -17,15 +17,15 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.failoverdashboard.history.domain.charts.Sampler;
-import org.failoverdashboard.history.internal.charts.ReplicaSource;
+import org.failoverdashboard.history.domain.charts.NodeSampler;
+import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
-import org.failoverdashboard.history.internal.past.ViewRecorder;
+import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
-import org.failoverdashboard.history.internal.samples.SampleUpkeep;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.history.internal.samples.SampleMaintenance;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -40,7 +40,7 @@ import org.failoverdashboard.regions.api.time.Time;
 public class HistoryTimers {
   private static final Logger LOG = System.getLogger(HistoryTimers.class.getName());
 
-  enum Duty {
+  enum HistoryTask {
     SAMPLE(Duration.ofSeconds(1)),
     ROLL_UP(Duration.ofSeconds(10)),
     /** How far the read replica is behind. */
@@ -50,7 +50,7 @@ public class HistoryTimers {
 
     private final Duration every;
 
-    Duty(Duration every) {
+    HistoryTask(Duration every) {
       this.every = every;
     }
 
@@ -59,16 +59,16 @@ public class HistoryTimers {
     }
   }
 
-  private final Sampler sampler = new Sampler();
+  private final NodeSampler sampler = new NodeSampler();
 
-  @Inject private LiveState live;
-  @Inject private ClusterWatches watches;
-  @Inject private ViewRecorder views;
+  @Inject private LiveClusterViews live;
+  @Inject private MonitoringService watches;
+  @Inject private ClusterViewRecorder views;
   @Inject private SampleQueue queue;
-  @Inject private SampleUpkeep upkeep;
+  @Inject private SampleMaintenance upkeep;
   @Inject private JdbcEventStore store;
   @Inject private EventRetention retention;
-  @Inject private ReplicaSource replica;
+  @Inject private ReplicaRoutingDataSource replica;
   @Inject private ControlDatabase database;
   @Inject private Time time;
 
@@ -79,18 +79,18 @@ public class HistoryTimers {
   /** By their names: any info but a string the container serializes for each call. */
   @PostConstruct
   void start() {
-    for (Duty duty : Duty.values()) {
+    for (HistoryTask historyTask : HistoryTask.values()) {
       timers.createIntervalTimer(
-          duty.every().toMillis(), duty.every().toMillis(), new TimerConfig(duty.name(), false));
+          historyTask.every().toMillis(), historyTask.every().toMillis(), new TimerConfig(historyTask.name(), false));
     }
   }
 
   /** What fails is tried again when it is due the next time. */
   @Timeout
   void due(Timer timer) {
-    Duty duty = Duty.valueOf((String) timer.getInfo());
+    HistoryTask historyTask = HistoryTask.valueOf((String) timer.getInfo());
     try {
-      switch (duty) {
+      switch (historyTask) {
         case SAMPLE -> {
           long nanos = time.nanoTime();
           queue.offer(
@@ -106,7 +106,7 @@ public class HistoryTimers {
         case KEEP -> keep();
       }
     } catch (SQLException | RuntimeException e) {
-      LOG.log(Level.WARNING, "History task {0} failed and will be retried: {1}", duty, e);
+      LOG.log(Level.WARNING, "History task {0} failed and will be retried: {1}", historyTask, e);
     }
   }
 
@@ -115,7 +115,7 @@ public class HistoryTimers {
       return;
     }
     if (!partitioned) {
-      upkeep.makeAhead();
+      upkeep.createUpcomingPartitions();
       partitioned = true;
     }
     upkeep.rollUp();
@@ -125,9 +125,9 @@ public class HistoryTimers {
     if (!database.migrated()) {
       return;
     }
-    upkeep.makeAhead();
-    store.endLeftOpen();
-    upkeep.retain();
-    retention.retire();
+    upkeep.createUpcomingPartitions();
+    store.closeAbandonedIncidents();
+    upkeep.dropExpired();
+    retention.purge();
   }
 }

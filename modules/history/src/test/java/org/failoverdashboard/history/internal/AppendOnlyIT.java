@@ -123,7 +123,7 @@ class AppendOnlyIT extends StoredHistory {
 
   private void assertUntouched() throws SQLException {
     assertThat(StandaloneHistory.verify(control.dataSource(), null))
-        .satisfies(report -> assertThat(report.holds()).isTrue())
+        .satisfies(report -> assertThat(report.intact()).isTrue())
         .satisfies(report -> assertThat(report.events()).isEqualTo(3));
   }
 }

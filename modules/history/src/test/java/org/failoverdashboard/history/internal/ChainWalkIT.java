@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.events.ChainEnds;
-import org.failoverdashboard.history.api.events.ChainReport;
-import org.failoverdashboard.history.api.events.ChainReport.Broken;
+import org.failoverdashboard.history.api.events.HashChainCheckpoint;
+import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,8 +27,8 @@ class ChainWalkIT extends StoredHistory {
 
   @Test
   void anUntouchedHistoryHoldsWhateverIsAppended() throws SQLException {
-    ChainReport before = walk();
-    assertThat(before.holds()).isTrue();
+    HashChainReport before = walk();
+    assertThat(before.intact()).isTrue();
     assertThat(before.events()).isEqualTo(2_305);
     assertThat(before.streams()).isEqualTo(2);
 
@@ -42,7 +42,7 @@ class ChainWalkIT extends StoredHistory {
   void anEmptyHistoryHolds() throws SQLException {
     control.forgetEverything();
 
-    assertThat(walk().holds()).isTrue();
+    assertThat(walk().intact()).isTrue();
     assertThat(walk().ends().position()).isZero();
   }
 
@@ -53,8 +53,8 @@ class ChainWalkIT extends StoredHistory {
         "update event set payload = '{\"number\": 7}'"
             + " where stream = 'cluster:orders' and version = 1700");
 
-    ChainReport report = walk();
-    Broken first = report.first();
+    HashChainReport report = walk();
+    InvalidEvent first = report.first();
     assertThat(report.brokenStreams()).isEqualTo(2);
     assertThat(first).isNotNull();
     assertThat(first.stream()).isEqualTo("cluster:orders");
@@ -66,7 +66,7 @@ class ChainWalkIT extends StoredHistory {
   void aMissingEventShowsInTheOneAfterIt() throws SQLException {
     control.tamper("delete from event where stream = 'system' and version = 3");
 
-    Broken first = walk().first();
+    InvalidEvent first = walk().first();
     assertThat(first).isNotNull();
     assertThat(first.version()).isEqualTo(4);
     assertThat(first.reason()).contains("an event is missing before it");
@@ -74,24 +74,24 @@ class ChainWalkIT extends StoredHistory {
 
   @Test
   void whatIsMissingAtTheEndShowsAgainstEndsThatWereKeptElsewhere() throws SQLException {
-    ChainEnds kept = walk().ends();
+    HashChainCheckpoint kept = walk().ends();
     control.tamper("delete from event where stream = 'cluster:orders' and version > 2200");
 
-    assertThat(walk().holds()).isTrue();
+    assertThat(walk().intact()).isTrue();
     assertThat(StandaloneHistory.verify(control.dataSource(), kept.position()).ends())
         .isNotEqualTo(kept);
   }
 
   @Test
   void endsAreReadAsTheyWereWritten() throws SQLException {
-    ChainEnds ends = walk().ends();
+    HashChainCheckpoint ends = walk().ends();
 
-    assertThat(ChainEnds.parse(ends.toString())).contains(ends);
-    assertThat(ChainEnds.parse("12:" + "g".repeat(64))).isEmpty();
-    assertThat(ChainEnds.parse(ends.position() + "")).isEmpty();
+    assertThat(HashChainCheckpoint.parse(ends.toString())).contains(ends);
+    assertThat(HashChainCheckpoint.parse("12:" + "g".repeat(64))).isEmpty();
+    assertThat(HashChainCheckpoint.parse(ends.position() + "")).isEmpty();
   }
 
-  private ChainReport walk() throws SQLException {
+  private HashChainReport walk() throws SQLException {
     return StandaloneHistory.verify(control.dataSource(), null);
   }
 

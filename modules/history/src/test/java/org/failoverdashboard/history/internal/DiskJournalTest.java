@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.history.TestEvents;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.DiskJournal;
 import org.failoverdashboard.history.internal.samples.SampleCodec;
@@ -123,11 +123,11 @@ class DiskJournalTest {
   void samplesAreReadAsTheyWereKept() {
     NodeId node = new NodeId(new UUID(-1, 5));
     Instant at = Instant.parse("2026-11-24T12:00:00.123456Z");
-    List<Sample> samples =
+    List<NodeSample> samples =
         List.of(
-            new Sample(node, at, true, 5L, 0.25, 1e3, 1e9),
-            new Sample(node, at.minusSeconds(4_000_000_000L), false, null, null, null, null),
-            new Sample(node, at, true, null, 0.0, null, 1.0));
+            new NodeSample(node, at, true, 5L, 0.25, 1e3, 1e9),
+            new NodeSample(node, at.minusSeconds(4_000_000_000L), false, null, null, null, null),
+            new NodeSample(node, at, true, null, 0.0, null, 1.0));
 
     assertThat(SampleCodec.read(SampleCodec.write(samples))).isEqualTo(samples);
     assertThatThrownBy(() -> SampleCodec.read(new byte[3]))

@@ -19,7 +19,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.history.internal.events.StoreFollower;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +124,7 @@ class EventStoreIT extends StoredHistory {
     }
     append(events.phase(ids.getFirst(), IncidentPhase.RECOVERED, 5, Map.of()));
 
-    assertThat(reader.ofIncidentsBefore(StoreFollower.NEWEST, 2))
+    assertThat(reader.ofIncidentsBefore(EventStorePoller.NEWEST, 2))
         .extracting(event -> event.content().incident())
         .containsExactly(ids.get(1), ids.get(2));
     assertThat(reader.ofIncidentsBefore(ids.get(1), 2)).hasSize(2);

@@ -105,12 +105,12 @@ class EventWriterIT extends StoredHistory {
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
     TestObserver observer = new TestObserver(control, BOUND, journal);
     observer.record(events.numbered(0));
-    assertThat(observer.durability.safe(0, patience)).isTrue();
+    assertThat(observer.durability.awaitDurable(0, patience)).isTrue();
     assertThat(storedNumbers()).containsExactly(0);
 
     control.kill();
     observer.record(events.numbered(1));
-    assertThat(observer.durability.safe(0, patience)).isTrue();
+    assertThat(observer.durability.awaitDurable(0, patience)).isTrue();
     observer.kill();
     journal.close();
     control.start();
@@ -130,12 +130,12 @@ class EventWriterIT extends StoredHistory {
       long before = observer.durability.lost();
       control.kill();
       observer.record(events.numbered(0));
-      assertThat(observer.durability.safe(before, brief)).isFalse();
+      assertThat(observer.durability.awaitDurable(before, brief)).isFalse();
 
       observer.record(events.numbered(1));
       control.start();
       observer.awaitWritten();
-      assertThat(observer.durability.safe(before, brief)).isFalse();
+      assertThat(observer.durability.awaitDurable(before, brief)).isFalse();
     }
   }
 
@@ -151,12 +151,12 @@ class EventWriterIT extends StoredHistory {
       after.record(events.phase(id, IncidentPhase.STREAMING_AGAIN, 90, Map.of()));
       after.awaitWritten();
 
-      Incident incident = after.incidents.incident(id).orElseThrow();
+      Incident incident = after.incidentService.incident(id).orElseThrow();
       assertThat(incident.oldPrimary()).isEqualTo("orders-eu");
       assertThat(incident.phases()).hasSize(3);
       assertThat(incident.state()).isEqualTo(State.RESOLVED);
-      assertThat(after.incidents.running()).isEmpty();
-      assertThat(after.incidents.page(null, 10)).containsExactly(incident);
+      assertThat(after.incidentService.running()).isEmpty();
+      assertThat(after.incidentService.page(null, 10)).containsExactly(incident);
       assertThat(after.log.recent(10)).hasSize(3);
     }
   }
@@ -170,7 +170,7 @@ class EventWriterIT extends StoredHistory {
       one.record(events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
 
       TestObserver.await(() -> !other.told.isEmpty());
-      assertThat(other.incidents.running()).extracting(Incident::id).containsExactly(id);
+      assertThat(other.incidentService.running()).extracting(Incident::id).containsExactly(id);
       assertThat(other.log.recent(1)).isEqualTo(other.log.page(null, null, 1));
     }
     assertThat(stored()).hasSize(1);
@@ -209,7 +209,7 @@ class EventWriterIT extends StoredHistory {
   void whatTheJournalGaveOutTwiceIsWrittenOnce(@TempDir Path directory) throws Exception {
     Path twice = directory.resolve("events.journal");
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
-    journal.keep(IntStream.range(0, 50).mapToObj(events::numbered).map(EventContent::of).toList());
+    journal.append(IntStream.range(0, 50).mapToObj(events::numbered).map(EventContent::of).toList());
     journal.close();
     byte[] before = Files.readAllBytes(twice);
     for (int run = 0; run < 2; run++) {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.past.InventoryProof;
-import org.failoverdashboard.history.api.past.InventoryProof.Difference;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
@@ -31,7 +31,7 @@ class InventoryReplayIT extends StoredHistory {
   private static final String DUBLIN = "region:eu-west-1";
   private static final String ORDERS = "cluster:orders";
 
-  private final Ids ids = new UuidV7(TIME, new SecureRandom());
+  private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
   private final Instant now = TIME.now().truncatedTo(ChronoUnit.MICROS);
 
   @BeforeEach
@@ -71,42 +71,42 @@ class InventoryReplayIT extends StoredHistory {
 
   @Test
   void whatEventsSayIsWhatTheTablesHoldByteForByte() throws SQLException {
-    InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());
+    InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
 
     assertThat(proof.told()).isEqualTo(proof.stored()).contains("\"primary\":\"node-2\"");
-    assertThat(proof.holds()).isTrue();
+    assertThat(proof.consistent()).isTrue();
   }
 
   @Test
   void itIsStillSoWhenRetentionLetGoOfTheEventsThatMadeIt() throws SQLException {
-    EventRetention retention = new EventRetention(control.dataSource(), "here", ids, TIME);
-    String before = StandaloneHistory.proveInventory(control.dataSource()).told();
+    EventRetention retention = new EventRetention(control.dataSource(), "here", idGenerator, TIME);
+    String before = StandaloneHistory.verifyInventory(control.dataSource()).told();
 
     for (int days : List.of(731, 450, 350, 200)) {
       HistoryDatabase.execute(control.owner(), "update event_keeping set days = " + days);
-      assertThat(retention.retire()).as("%s days", days).isPositive();
+      assertThat(retention.purge()).as("%s days", days).isPositive();
 
-      InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());
+      InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
       assertThat(proof.told()).as("%s days", days).isEqualTo(before).isEqualTo(proof.stored());
     }
     assertThat(reader.ofStream(ORDERS, 0, Long.MAX_VALUE, 9)).isEmpty();
-    assertThat(StandaloneHistory.verify(control.dataSource(), null).holds()).isTrue();
+    assertThat(StandaloneHistory.verify(control.dataSource(), null).intact()).isTrue();
   }
 
   @Test
   void whatWasDeletedBeforeItsEventsWentStaysDeleted() throws SQLException {
     tell(800, "region:old", "inventory.region_created", created("old", place("Old")));
     tell(790, "region:old", "inventory.region_deleted", created("old", Map.of()));
-    new EventRetention(control.dataSource(), "here", ids, TIME).retire();
+    new EventRetention(control.dataSource(), "here", idGenerator, TIME).purge();
 
-    assertThat(StandaloneHistory.proveInventory(control.dataSource()).holds()).isTrue();
+    assertThat(StandaloneHistory.verifyInventory(control.dataSource()).consistent()).isTrue();
   }
 
   @Test
   void whoeverChangesATablePastTheProgramIsFoundOut() throws SQLException {
     control.execute("update node set promotion = 'NEVER' where name = 'node-2'");
 
-    assertThat(StandaloneHistory.proveInventory(control.dataSource()).first())
+    assertThat(StandaloneHistory.verifyInventory(control.dataSource()).first())
         .isEqualTo(
             new Difference("cluster:orders/nodes/node-2/promotion", "\"allowed\"", "\"never\""));
   }
@@ -115,7 +115,7 @@ class InventoryReplayIT extends StoredHistory {
       throws SQLException {
     Instant at = now.minus(Duration.ofSeconds(Math.round(days * 86_400)));
     DomainEvent event =
-        new DomainEvent(ids.next(), stream, type, at, Actor.person("ann"), null, "Why", payload);
+        new DomainEvent(idGenerator.next(), stream, type, at, Actor.person("ann"), null, "Why", payload);
     try (var connection = control.dataSource().getConnection()) {
       EventAppender.appendTo(connection, List.of(event));
     }

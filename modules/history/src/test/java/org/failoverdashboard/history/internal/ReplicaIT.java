@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.audit.AuditQuery;
-import org.failoverdashboard.history.api.incidents.ReportSource.Place;
+import org.failoverdashboard.history.api.incidents.HistoryReadSource.ReadSourceStatus;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.HistoryDatabase.Standby;
-import org.failoverdashboard.history.internal.audit.StoredAudit;
-import org.failoverdashboard.history.internal.charts.ReplicaSource;
+import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
+import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -36,7 +36,7 @@ class ReplicaIT {
   private final TestEvents events = new TestEvents();
   private HistoryDatabase control;
   private Standby standby;
-  private ReplicaSource source;
+  private ReplicaRoutingDataSource source;
 
   @BeforeAll
   void startServers(@TempDir Path directory) throws Exception {
@@ -52,7 +52,7 @@ class ReplicaIT {
 
   @BeforeEach
   void aNewSource() {
-    source = new ReplicaSource(control.dataSource(), standby.dataSource(), OLDEST, TIME);
+    source = new ReplicaRoutingDataSource(control.dataSource(), standby.dataSource(), OLDEST, TIME);
   }
 
   @Test
@@ -62,7 +62,7 @@ class ReplicaIT {
     awaitReplica();
 
     AuditQuery query = new AuditQuery(null, null, null, null, AuditQuery.words("kernel"));
-    StoredAudit audit = new StoredAudit(source);
+    JdbcAuditLog audit = new JdbcAuditLog(source);
     TestObserver.await(() -> !audit.page(query, null, 5).isEmpty());
     assertThat(isStandby()).isTrue();
     assertThat(place().behind()).isLessThan(OLDEST);
@@ -145,7 +145,7 @@ class ReplicaIT {
 
   @Test
   void ignoresReplicaThatIsNotAStandby() throws SQLException {
-    source = new ReplicaSource(control.dataSource(), control.dataSource(), OLDEST, TIME);
+    source = new ReplicaRoutingDataSource(control.dataSource(), control.dataSource(), OLDEST, TIME);
     source.check();
 
     assertThat(place().replica()).isFalse();
@@ -154,10 +154,10 @@ class ReplicaIT {
 
   @Test
   void whereNoneIsConfiguredNothingIsSaid() {
-    source = new ReplicaSource(control.dataSource(), null, OLDEST, TIME);
+    source = new ReplicaRoutingDataSource(control.dataSource(), null, OLDEST, TIME);
     source.check();
 
-    assertThat(source.place()).isEmpty();
+    assertThat(source.current()).isEmpty();
     assertThat(isStandby()).isFalse();
   }
 
@@ -168,8 +168,8 @@ class ReplicaIT {
     });
   }
 
-  private Place place() {
-    return source.place().orElseThrow();
+  private ReadSourceStatus place() {
+    return source.current().orElseThrow();
   }
 
   private boolean isStandby() {

@@ -19,22 +19,22 @@ import java.util.stream.IntStream;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.events.ChainReport;
-import org.failoverdashboard.history.api.events.ChainReport.Broken;
+import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.past.BeyondHistoryException;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.history.api.past.PastCluster;
-import org.failoverdashboard.history.domain.charts.Levels;
-import org.failoverdashboard.history.domain.events.RetiredEvents;
+import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
+import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
-import org.failoverdashboard.history.internal.past.PastNumbers;
-import org.failoverdashboard.history.internal.past.ReadPermits;
-import org.failoverdashboard.history.internal.past.StoredPast;
-import org.failoverdashboard.history.internal.past.ViewReader;
+import org.failoverdashboard.history.internal.past.PastSampleReader;
+import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
+import org.failoverdashboard.history.internal.past.JdbcPointInTimeService;
+import org.failoverdashboard.history.internal.past.ClusterViewReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -42,7 +42,7 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
@@ -60,13 +60,13 @@ class RetentionIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
   private static final String ORDERS = "cluster:orders";
 
-  private final Ids ids = new UuidV7(TIME, new SecureRandom());
+  private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
   private final Instant now = TIME.now().truncatedTo(ChronoUnit.MICROS);
   private EventRetention retention;
 
   @BeforeAll
   void startStore() {
-    retention = new EventRetention(control.dataSource(), "here", ids, TIME);
+    retention = new EventRetention(control.dataSource(), "here", idGenerator, TIME);
   }
 
   @BeforeEach
@@ -81,16 +81,16 @@ class RetentionIT extends StoredHistory {
     numbered(ORDERS, 10, 800);
     numbered("system", 3, 790);
     numbered(ORDERS, 5, 0);
-    ChainReport before = verify(null);
+    HashChainReport before = verify(null);
 
-    assertThat(retention.retire()).isEqualTo(13);
-    assertThat(retention.retire()).isZero();
+    assertThat(retention.purge()).isEqualTo(13);
+    assertThat(retention.purge()).isZero();
 
-    ChainReport after = verify(null);
-    assertThat(after.holds()).isTrue();
+    HashChainReport after = verify(null);
+    assertThat(after.intact()).isTrue();
     assertThat(after.retired()).isEqualTo(13);
     assertThat(after.events()).isEqualTo(5 + 1);
-    ChainReport then = verify(before.ends().position());
+    HashChainReport then = verify(before.ends().position());
     assertThat(then.unknownEnds()).isZero();
     assertThat(then.ends()).isEqualTo(before.ends());
   }
@@ -99,25 +99,25 @@ class RetentionIT extends StoredHistory {
   void aStreamOfWhichNothingIsLeftGoesOnWhereItEnded() throws SQLException {
     numbered("system", 3, 790);
     numbered(ORDERS, 1, 0);
-    retention.retire();
+    retention.purge();
     numbered("system", 2, 0);
 
     assertThat(reader.ofStream("system", 0, Long.MAX_VALUE, 9))
         .extracting(StoredEvent::version)
         .containsExactly(4L, 5L);
-    assertThat(verify(null).holds()).isTrue();
+    assertThat(verify(null).intact()).isTrue();
   }
 
   @Test
   void endsFromBeforeWhatIsGoneAreNotCompared() throws SQLException {
     numbered(ORDERS, 4, 800);
-    ChainReport before = verify(null);
+    HashChainReport before = verify(null);
     numbered(ORDERS, 4, 790);
     numbered(ORDERS, 4, 0);
-    retention.retire();
+    retention.purge();
 
     assertThat(verify(before.ends().position()).unknownEnds()).isEqualTo(1);
-    assertThat(verify(before.ends().position()).holds()).isTrue();
+    assertThat(verify(before.ends().position()).intact()).isTrue();
   }
 
   @Test
@@ -128,9 +128,9 @@ class RetentionIT extends StoredHistory {
     numbered(ORDERS, 2 * EventRetention.EVENTS_AT_ONCE + 1, 800);
     numbered(ORDERS, 1, 0);
 
-    assertThat(retention.retire()).isEqualTo(120 + 2L * EventRetention.EVENTS_AT_ONCE + 1);
-    assertThat(verify(null).holds()).isTrue();
-    assertThat(reader.ofStream(RetiredEvents.STREAM, 0, Long.MAX_VALUE, 99)).hasSizeGreaterThan(4);
+    assertThat(retention.purge()).isEqualTo(120 + 2L * EventRetention.EVENTS_AT_ONCE + 1);
+    assertThat(verify(null).intact()).isTrue();
+    assertThat(reader.ofStream(PurgedEvents.STREAM, 0, Long.MAX_VALUE, 99)).hasSizeGreaterThan(4);
   }
 
   @Test
@@ -142,14 +142,14 @@ class RetentionIT extends StoredHistory {
     numbered(ORDERS, 1, 0);
     String told = told(incident);
 
-    assertThat(retention.retire()).as("from before it").isEqualTo(2);
+    assertThat(retention.purge()).as("from before it").isEqualTo(2);
     assertThat(told(incident)).isEqualTo(told);
-    assertThat(verify(null).holds()).isTrue();
+    assertThat(verify(null).intact()).isTrue();
 
     phase(incident, IncidentPhase.RECOVERED, 899);
     numbered(ORDERS, 1, 0);
-    assertThat(retention.retire()).as("it has ended").isGreaterThan(2);
-    assertThat(verify(null).holds()).isTrue();
+    assertThat(retention.purge()).as("it has ended").isGreaterThan(2);
+    assertThat(verify(null).intact()).isTrue();
   }
 
   @Test
@@ -159,10 +159,10 @@ class RetentionIT extends StoredHistory {
     control.execute(
         "insert into open_incident values ('%s', '%s', 'p', '%s')"
             .formatted(new UUID(5, 5), new UUID(6, 6), ago(900)));
-    assertThat(retention.retire()).isZero();
+    assertThat(retention.purge()).isZero();
 
     control.execute("truncate open_incident");
-    assertThat(retention.retire()).isEqualTo(2);
+    assertThat(retention.purge()).isEqualTo(2);
   }
 
   @ParameterizedTest
@@ -174,7 +174,7 @@ class RetentionIT extends StoredHistory {
     boolean open = incident(incident).endedAt() == null;
 
     assertThat(one("select oldest_open_incident(now()) is not null")).isEqualTo(open ? "t" : "f");
-    assertThat(retention.retire() == 0).isEqualTo(open);
+    assertThat(retention.purge() == 0).isEqualTo(open);
     // Of a cluster that is gone nobody can end it.
     control.execute("truncate cluster cascade");
     assertThat(one("select oldest_open_incident(now()) is null")).isEqualTo("t");
@@ -182,7 +182,7 @@ class RetentionIT extends StoredHistory {
 
   @Test
   void whatADeletedClusterLeftOpenIsClosedOnceWhateverItsNameIsGivenTo() throws SQLException {
-    JdbcEventStore closing = new JdbcEventStore(control.dataSource(), "here", ids, TIME);
+    JdbcEventStore closing = new JdbcEventStore(control.dataSource(), "here", idGenerator, TIME);
     UUID left = begin(3);
     DomainEvent deleted = event(2, ORDERS, "inventory.cluster_deleted", Map.of("name", "orders"));
     try (Connection connection = control.dataSource().getConnection()) {
@@ -195,8 +195,8 @@ class RetentionIT extends StoredHistory {
     phase(left, IncidentPhase.BLOCKED, 2);
     UUID toldLate = begin(2.5);
     UUID ofTheNext = begin(1);
-    closing.endLeftOpen();
-    closing.endLeftOpen();
+    closing.closeAbandonedIncidents();
+    closing.closeAbandonedIncidents();
 
     assertThat(incident(left).endedAt()).isNotNull();
     assertThat(incident(toldLate).state()).isEqualTo(Incident.State.CLOSED);
@@ -207,11 +207,11 @@ class RetentionIT extends StoredHistory {
   /** Whoever told it is gone, or the control database was restored to a moment before its end. */
   @Test
   void whatNobodyIsLeftToEndEndedWhenItsClusterWasSeenWellAgain() throws SQLException {
-    JdbcEventStore closing = new JdbcEventStore(control.dataSource(), "here", ids, TIME);
+    JdbcEventStore closing = new JdbcEventStore(control.dataSource(), "here", idGenerator, TIME);
     see(4, "there", TestViews.healthy());
     UUID incident = begin(3);
     see(2.9, "here", TestViews.dead());
-    closing.endLeftOpen();
+    closing.closeAbandonedIncidents();
     assertThat(incident(incident).endedAt()).as("it is still dead").isNull();
 
     see(2, "here", TestViews.healthy());
@@ -219,11 +219,11 @@ class RetentionIT extends StoredHistory {
     control.execute(
         "insert into open_incident values ('%s', '%s', 'p', now())"
             .formatted(new UUID(5, 5), incident));
-    closing.endLeftOpen();
+    closing.closeAbandonedIncidents();
     assertThat(incident(incident).endedAt()).as("whoever leads ends it").isNull();
 
     control.execute("truncate open_incident");
-    closing.endLeftOpen();
+    closing.closeAbandonedIncidents();
     assertThat(incident(incident).state()).isEqualTo(Incident.State.RECOVERED);
     assertThat(incident(incident).endedAt()).isEqualTo(ago(2));
   }
@@ -231,7 +231,7 @@ class RetentionIT extends StoredHistory {
   /** As in a backup that was taken in the middle of it; its old primary is in no inventory. */
   @Test
   void theIncidentOfAFailoverThatWasGivenUpEndsWhenItsClusterWasSeenWell() throws SQLException {
-    JdbcEventStore closing = new JdbcEventStore(control.dataSource(), "here", ids, TIME);
+    JdbcEventStore closing = new JdbcEventStore(control.dataSource(), "here", idGenerator, TIME);
     UUID incident = begin(3);
     see(2, "here", TestViews.healthy());
     control.execute(
@@ -241,11 +241,11 @@ class RetentionIT extends StoredHistory {
         values ('%1$s', '%1$s', '%2$s', 1, 'RUNNING', 'r', 'r', '%2$s', '0/0', 1, '', true)\
         """
             .formatted(incident, new UUID(5, 5)));
-    closing.endLeftOpen();
+    closing.closeAbandonedIncidents();
     assertThat(incident(incident).endedAt()).as("whoever leads ends it").isNull();
 
     control.execute("update failover set state = 'ABANDONED'");
-    closing.endLeftOpen();
+    closing.closeAbandonedIncidents();
     assertThat(incident(incident).endedAt()).isEqualTo(ago(2));
   }
 
@@ -256,7 +256,7 @@ class RetentionIT extends StoredHistory {
     numbered("system", 1, 800);
     append(event(0, "cluster:orders", NoteEvents.NOTE, incident, Map.of("text", "Look again")));
 
-    assertThat(retention.retire()).as("only what is not its own").isEqualTo(1);
+    assertThat(retention.purge()).as("only what is not its own").isEqualTo(1);
     assertThat(reader.ofIncident(incident)).hasSize(3);
   }
 
@@ -264,7 +264,7 @@ class RetentionIT extends StoredHistory {
   void whoeverStartsRemembersAfterwardsWhatTheOthersRemember() throws Exception {
     try (TestObserver observer = new TestObserver(control, 10_000)) {
       for (int day = 1_000; day > 0; day -= 9) {
-        UUID incident = ids.next();
+        UUID incident = idGenerator.next();
         for (IncidentPhase phase :
             List.of(
                 IncidentPhase.SUSPECTED, IncidentPhase.PROMOTED, IncidentPhase.STREAMING_AGAIN)) {
@@ -273,8 +273,8 @@ class RetentionIT extends StoredHistory {
       }
       observer.awaitWritten();
       Map<UUID, String> before = observer.incidentsAsJson();
-      assertThat(retention.retire()).isGreaterThan(50);
-      TestObserver.await(() -> observer.incidents.recent(500).size() < before.size());
+      assertThat(retention.purge()).isGreaterThan(50);
+      TestObserver.await(() -> observer.incidentService.recent(500).size() < before.size());
 
       try (TestObserver fresh = new TestObserver(control, 10_000)) {
         fresh.awaitWritten();
@@ -293,11 +293,11 @@ class RetentionIT extends StoredHistory {
     numbered(ORDERS, 1, 0);
     String yesterday = past(1);
 
-    assertThat(retention.retire()).isEqualTo(1);
+    assertThat(retention.purge()).isEqualTo(1);
     assertThat(past(1)).isEqualTo(yesterday).contains("HEALTHY");
     assertThat(past(700)).contains("HEALTHY");
     assertThatThrownBy(() -> past(790))
-        .isInstanceOf(BeyondHistoryException.class)
+        .isInstanceOf(TimeOutOfRangeException.class)
         .hasMessageContaining("which begins at");
   }
 
@@ -309,11 +309,11 @@ class RetentionIT extends StoredHistory {
     numbered(ORDERS, 1, 0);
     control.execute("insert into observer (run, name) values (gen_random_uuid(), 'here')");
     String yesterday = past(1);
-    assertThat(retention.retire()).isZero();
+    assertThat(retention.purge()).isZero();
     assertThat(past(1)).isEqualTo(yesterday);
 
     control.execute("truncate observer", "update event_keeping set cut = null");
-    assertThat(retention.retire()).isEqualTo(2);
+    assertThat(retention.purge()).isEqualTo(2);
     assertThat(past(1)).contains("PRIMARY_DEAD");
   }
 
@@ -331,10 +331,10 @@ class RetentionIT extends StoredHistory {
     String then = past(700);
     assertThat(then).doesNotContain("billing");
 
-    assertThat(retention.retire()).isEqualTo(4);
+    assertThat(retention.purge()).isEqualTo(4);
     assertThat(past(700)).isEqualTo(then);
     assertThat(past(1)).contains("billing");
-    assertThat(retention.retire()).isZero();
+    assertThat(retention.purge()).isZero();
   }
 
   @Test
@@ -342,17 +342,17 @@ class RetentionIT extends StoredHistory {
     numbered(ORDERS, 3, 800);
 
     // Nothing was recorded since, so that only the server's clock says that it is old.
-    assertThat(retention.retire()).isZero();
+    assertThat(retention.purge()).isZero();
   }
 
   @Test
   void howLongEventsAreKeptIsTheOwnersToSay() throws SQLException {
     numbered(ORDERS, 3, 200);
     numbered(ORDERS, 3, 0);
-    assertThat(retention.retire()).isZero();
+    assertThat(retention.purge()).isZero();
 
     HistoryDatabase.execute(control.owner(), "update event_keeping set days = 90");
-    assertThat(retention.retire()).isEqualTo(3);
+    assertThat(retention.purge()).isEqualTo(3);
     assertThatThrownBy(
             () -> HistoryDatabase.execute(control.owner(), "update event_keeping set days = 7"))
         .hasMessageContaining("at_least_30");
@@ -362,7 +362,7 @@ class RetentionIT extends StoredHistory {
   void whoMovesTheBeginningOfAChainIsFoundOut() throws SQLException {
     numbered(ORDERS, 4, 800);
     numbered(ORDERS, 4, 0);
-    retention.retire();
+    retention.purge();
     control.tamper(
         """
         update event_anchor set (version, hash, position) =
@@ -370,7 +370,7 @@ class RetentionIT extends StoredHistory {
         """,
         "delete from event where stream = 'cluster:orders' and version <= 6");
 
-    Broken found = broken();
+    InvalidEvent found = broken();
     assertThat(found.stream()).isEqualTo(ORDERS);
     assertThat(found.version()).isEqualTo(6);
     assertThat(found.reason()).contains("records a deletion up to version 4");
@@ -393,7 +393,7 @@ class RetentionIT extends StoredHistory {
   void whoTakesTheBeginningAwayIsFoundOut() throws SQLException {
     numbered(ORDERS, 4, 800);
     numbered("system", 4, 0);
-    retention.retire();
+    retention.purge();
     control.tamper("delete from event_anchor");
 
     assertThat(broken().stream()).isEqualTo(ORDERS);
@@ -412,7 +412,7 @@ class RetentionIT extends StoredHistory {
   void theOwnerDeletesNothingThatIsToBeKept() throws SQLException {
     numbered(ORDERS, 4, 800);
     numbered("system", 4, 0);
-    retention.retire();
+    retention.purge();
     numbered(ORDERS, 4, 700);
 
     for (String attempt :
@@ -427,18 +427,18 @@ class RetentionIT extends StoredHistory {
           .as(attempt)
           .hasMessageContaining("append-only");
     }
-    assertThat(verify(null).holds()).isTrue();
+    assertThat(verify(null).intact()).isTrue();
   }
 
-  private Broken broken() throws SQLException {
-    ChainReport report = verify(null);
-    assertThat(report.holds()).isFalse();
-    Broken first = report.first();
+  private InvalidEvent broken() throws SQLException {
+    HashChainReport report = verify(null);
+    assertThat(report.intact()).isFalse();
+    InvalidEvent first = report.first();
     assertThat(first).isNotNull();
     return first;
   }
 
-  private ChainReport verify(@Nullable Long until) throws SQLException {
+  private HashChainReport verify(@Nullable Long until) throws SQLException {
     return StandaloneHistory.verify(control.dataSource(), until);
   }
 
@@ -458,14 +458,14 @@ class RetentionIT extends StoredHistory {
 
   /** What was seen so many days ago, in words. */
   private String past(double days) {
-    StoredPast past =
-        new StoredPast(
+    JdbcPointInTimeService past =
+        new JdbcPointInTimeService(
             reader,
-            new ViewReader(control.dataSource()),
-            new PastNumbers(control.dataSource(), Levels.DEFAULT),
-            new ChartReader(control.dataSource(), "here", Levels.DEFAULT, TIME),
+            new ClusterViewReader(control.dataSource()),
+            new PastSampleReader(control.dataSource(), SampleRetentionPolicy.DEFAULT),
+            new ChartReader(control.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
             List::of,
-            new ReadPermits(1, Duration.ZERO),
+            new HistoryQueryLimiter(1, Duration.ZERO),
             "here",
             TIME);
     List<String> seen = new ArrayList<>();
@@ -487,7 +487,7 @@ class RetentionIT extends StoredHistory {
   }
 
   private UUID begin(double days) throws SQLException {
-    UUID incident = ids.next();
+    UUID incident = idGenerator.next();
     phase(incident, IncidentPhase.SUSPECTED, days);
     return incident;
   }
@@ -502,7 +502,7 @@ class RetentionIT extends StoredHistory {
   }
 
   private void see(double days, String who, ClusterView view) throws SQLException {
-    append(TestViews.seen(ids.next(), ago(days), who, view));
+    append(TestViews.seen(idGenerator.next(), ago(days), who, view));
   }
 
   private DomainEvent event(double days, String stream, String type, Map<String, Object> with) {
@@ -512,7 +512,7 @@ class RetentionIT extends StoredHistory {
   private DomainEvent event(
       double days, String stream, String type, @Nullable UUID incident, Map<String, Object> with) {
     return new DomainEvent(
-        ids.next(), stream, type, ago(days), Actor.person("ann"), incident, "It happened", with);
+        idGenerator.next(), stream, type, ago(days), Actor.person("ann"), incident, "It happened", with);
   }
 
   private Instant ago(double days) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.internal.samples.DiskSampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
@@ -94,10 +94,10 @@ class SampleWriterIT {
     }
   }
 
-  private static List<Sample> samples(Instant begin, int from, int count) {
+  private static List<NodeSample> samples(Instant begin, int from, int count) {
     NodeId node = new NodeId(new UUID(1, 1));
     return IntStream.range(from, from + count)
-        .mapToObj(i -> new Sample(node, begin.plusSeconds(i), true, 1L, 2.0, 3.0, 4.0))
+        .mapToObj(i -> new NodeSample(node, begin.plusSeconds(i), true, 1L, 2.0, 3.0, 4.0))
         .toList();
   }
 }

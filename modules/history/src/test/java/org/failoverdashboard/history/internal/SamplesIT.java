@@ -21,15 +21,15 @@ import org.assertj.core.data.Offset;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.charts.Chart.Point;
-import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.history.api.charts.SampleLevel;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.history.domain.charts.Levels;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.internal.charts.ChartQuery;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.samples.SampleStore;
-import org.failoverdashboard.history.internal.samples.SampleUpkeep;
+import org.failoverdashboard.history.internal.samples.SampleMaintenance;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -53,7 +53,7 @@ class SamplesIT {
   private final List<Incident> running = new ArrayList<>();
   private HistoryDatabase control;
   private SampleStore store;
-  private SampleUpkeep upkeep;
+  private SampleMaintenance upkeep;
   private ChartReader charts;
   private Instant hour;
 
@@ -61,8 +61,8 @@ class SamplesIT {
   void startServer(@TempDir Path directory) {
     control = new HistoryDatabase(directory);
     store = new SampleStore(control.dataSource(), "here");
-    upkeep = new SampleUpkeep(control.dataSource(), new Running(), Levels.DEFAULT, TIME);
-    charts = new ChartReader(control.dataSource(), "here", Levels.DEFAULT, TIME);
+    upkeep = new SampleMaintenance(control.dataSource(), new Running(), SampleRetentionPolicy.DEFAULT, TIME);
+    charts = new ChartReader(control.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME);
   }
 
   @AfterAll
@@ -74,7 +74,7 @@ class SamplesIT {
   void forget() throws SQLException {
     running.clear();
     control.execute("truncate sample, sample_minute, sample_hour, sample_due");
-    upkeep.makeAhead();
+    upkeep.createUpcomingPartitions();
     hour = TIME.now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
   }
 
@@ -82,9 +82,9 @@ class SamplesIT {
   void whatWasSampledIsReadAsItWas() throws SQLException {
     store.append(
         List.of(
-            new Sample(NODE, hour, true, 5_000_000_001L, 1.5, 20.25, 1e9),
-            new Sample(NODE, hour.plusSeconds(1), false, null, null, null, null),
-            new Sample(OTHER, hour, true, 1L, 1.0, 1.0, 1.0)));
+            new NodeSample(NODE, hour, true, 5_000_000_001L, 1.5, 20.25, 1e9),
+            new NodeSample(NODE, hour.plusSeconds(1), false, null, null, null, null),
+            new NodeSample(OTHER, hour, true, 1L, 1.0, 1.0, 1.0)));
 
     List<Point> points = charts.chart(NODE, null, hour, hour.plusSeconds(60), 60).points();
     assertThat(points)
@@ -118,7 +118,7 @@ class SamplesIT {
         "delete from sample_minute where at >= '" + hour.plus(Duration.ofMinutes(80)) + "'");
 
     Chart chart = charts.chart(NODE, null, hour, hour.plusSeconds(5_400), 1);
-    assertThat(chart.level()).isEqualTo(SampleLevel.HOUR);
+    assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);
     assertThat(chart.points().getFirst().samples()).isEqualTo(5_400);
     assertThat(count("sample_hour")).isEqualTo(1);
   }
@@ -128,7 +128,7 @@ class SamplesIT {
     spiky(Duration.ofMinutes(60));
     upkeep.rollUp();
     Instant now = hour.plus(Duration.ofDays(3)).plusSeconds(77);
-    assertThat(charts.usual(now)).isEmpty();
+    assertThat(charts.latencyBaselines(now)).isEmpty();
     control.execute(
         """
         insert into sample_hour
@@ -143,7 +143,7 @@ class SamplesIT {
                 .points()
                 .getFirst()
                 .latencyMs());
-    assertThat(charts.usual(now))
+    assertThat(charts.latencyBaselines(now))
         .hasEntrySatisfying(
             NODE,
             took -> {
@@ -151,7 +151,7 @@ class SamplesIT {
               assertThat(ms(took.commit())).isCloseTo(usual.p95() / 2, Offset.offset(0.01));
             });
     control.execute("update sample_hour set commit_ms_p95 = null where at = '" + hour + "'");
-    assertThat(charts.usual(now))
+    assertThat(charts.latencyBaselines(now))
         .as("a primary for two days")
         .hasEntrySatisfying(NODE, took -> assertThat(took.commit()).isNull());
   }
@@ -169,10 +169,10 @@ class SamplesIT {
     Duration gone = Duration.ofMinutes(1);
     ChartReader old =
         new ChartReader(
-            control.dataSource(), "here", Levels.of(gone, gone, Duration.ofDays(1)), TIME);
+            control.dataSource(), "here", SampleRetentionPolicy.of(gone, gone, Duration.ofDays(1)), TIME);
 
     Chart chart = old.chart(NODE, null, hour.plusSeconds(600), hour.plusSeconds(690), 240);
-    assertThat(chart.level()).isEqualTo(SampleLevel.HOUR);
+    assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);
     assertThat(chart.points())
         .singleElement()
         .satisfies(point -> {
@@ -183,7 +183,7 @@ class SamplesIT {
 
   @ParameterizedTest
   @EnumSource(names = {"MINUTE", "HOUR"})
-  void aChartOfSumsIsReadFromTheIndexAlone(SampleLevel level) throws SQLException {
+  void aChartOfSumsIsReadFromTheIndexAlone(SampleResolution level) throws SQLException {
     String sql = ChartQuery.sqlOfSums(level);
     for (String value : List.of("'1 hour'", "now()", "1", "now() - interval '1 day'", "now()")) {
       sql = sql.replaceFirst("\\?", value);
@@ -267,13 +267,13 @@ class SamplesIT {
   /** Latency over the first hour, from its sum. */
   private @Nullable Band summed(NodeId node, String observer) {
     Chart chart = charts.chart(node, observer, hour, hour.plusSeconds(3_600), 1);
-    assertThat(chart.level()).isEqualTo(SampleLevel.HOUR);
+    assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);
     return chart.points().getFirst().latencyMs();
   }
 
   @Test
   void aBatchThatWasPerhapsWrittenIsThereOnce() throws SQLException {
-    List<Sample> batch = List.of(latency(NODE, hour, 1.0), latency(OTHER, hour, 1.0));
+    List<NodeSample> batch = List.of(latency(NODE, hour, 1.0), latency(OTHER, hour, 1.0));
     store.append(batch);
     store.appendAgain(batch);
     store.appendAgain(List.of(latency(NODE, hour, 1.0), latency(NODE, hour.plusSeconds(1), 1.0)));
@@ -287,8 +287,8 @@ class SamplesIT {
     store.appendAgain(List.of(latency(NODE, old, 1.0)));
     store.append(List.of(latency(NODE, hour, 1.0)));
 
-    assertThat(upkeep.retain()).hasSize(1).allMatch(name -> name.startsWith("sample_2"));
-    assertThat(upkeep.retain()).isEmpty();
+    assertThat(upkeep.dropExpired()).hasSize(1).allMatch(name -> name.startsWith("sample_2"));
+    assertThat(upkeep.dropExpired()).isEmpty();
     assertThat(count("sample")).isEqualTo(1);
   }
 
@@ -297,7 +297,7 @@ class SamplesIT {
     Instant old = TIME.now().minus(Duration.ofDays(9));
     store.appendAgain(List.of(latency(NODE, old, 1.0)));
     running.add(incident(old.plus(Duration.ofMinutes(59))));
-    assertThat(upkeep.retain()).isEmpty();
+    assertThat(upkeep.dropExpired()).isEmpty();
 
     running.clear();
     control.execute(
@@ -309,10 +309,10 @@ class SamplesIT {
             + "', 'p', '"
             + old.plus(Duration.ofMinutes(30))
             + "')");
-    assertThat(upkeep.retain()).isEmpty();
+    assertThat(upkeep.dropExpired()).isEmpty();
 
     control.execute("delete from cluster");
-    assertThat(upkeep.retain()).hasSize(1);
+    assertThat(upkeep.dropExpired()).hasSize(1);
   }
 
   @Test
@@ -330,35 +330,35 @@ class SamplesIT {
         """
             .formatted(NODE.value(), new UUID(5, 5)));
 
-    assertThat(upkeep.retain()).hasSize(1);
-    assertThat(upkeep.retain()).isEmpty();
+    assertThat(upkeep.dropExpired()).hasSize(1);
+    assertThat(upkeep.dropExpired()).isEmpty();
     Chart kept = charts.chart(NODE, null, old, old.plusSeconds(60), 60);
-    assertThat(kept.level()).isEqualTo(SampleLevel.RAW);
+    assertThat(kept.level()).isEqualTo(SampleResolution.RAW);
     assertThat(kept.points()).hasSize(1);
     assertThat(count("sample")).isEqualTo(1);
 
     control.execute("delete from cluster", "delete from region");
-    assertThat(upkeep.retain()).hasSize(1);
+    assertThat(upkeep.dropExpired()).hasSize(1);
     assertThat(count("sample")).isZero();
   }
 
   /** Every second: latency 0 to 59 by turns, once 950; every tenth did not answer. */
   private void spiky(Duration length) throws SQLException {
-    List<Sample> samples = new ArrayList<>();
+    List<NodeSample> samples = new ArrayList<>();
     for (int second = 0; second < length.toSeconds(); second++) {
       Instant at = hour.plusSeconds(second);
       double latency = second == 3_333 ? 950 : second % 60;
       samples.add(
           second % 10 == 5
-              ? new Sample(NODE, at, false, null, null, null, null)
+              ? new NodeSample(NODE, at, false, null, null, null, null)
               : latency(NODE, at, latency));
     }
     store.append(samples);
   }
 
   /** A commit takes half as long. */
-  private static Sample latency(NodeId node, Instant at, double ms) {
-    return new Sample(node, at, true, 0L, 0.0, ms, null, ms / 2);
+  private static NodeSample latency(NodeId node, Instant at, double ms) {
+    return new NodeSample(node, at, true, 0L, 0.0, ms, null, ms / 2);
   }
 
   private static Band flat(double value) {
@@ -384,7 +384,7 @@ class SamplesIT {
         List.of());
   }
 
-  private final class Running implements Incidents {
+  private final class Running implements IncidentService {
     @Override
     public List<Incident> running() {
       return running;

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.failoverdashboard.history.api.events.Durability;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventJournal;
 import org.failoverdashboard.history.internal.events.EventQueue;
@@ -26,9 +26,9 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.events.StoreFollower;
-import org.failoverdashboard.history.internal.events.StoredEvents;
-import org.failoverdashboard.history.internal.incidents.StoredIncidents;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
+import org.failoverdashboard.history.internal.events.JdbcEventLog;
+import org.failoverdashboard.history.internal.incidents.JdbcIncidentService;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -44,9 +44,9 @@ final class TestObserver implements AutoCloseable {
 
   final List<RecordedEvent> told = Collections.synchronizedList(new ArrayList<>());
   final EventLog log;
-  final Incidents incidents;
+  final IncidentService incidentService;
   final EventBacklog recording;
-  final Durability durability;
+  final EventDurability durability;
   private final EventRecorder recorder;
   private final EventWriter writer;
   private final Thread thread;
@@ -63,13 +63,13 @@ final class TestObserver implements AutoCloseable {
         new EventWriter(
             queue,
             new EventAppender(control.dataSource()),
-            new StoreFollower(reader, recent),
+            new EventStorePoller(reader, recent),
             new ReadyDatabase(),
             journal,
             TIME);
     recorder = new EventRecorder(recent, queue);
-    log = new StoredEvents(reader, recent);
-    incidents = new StoredIncidents(reader, recent);
+    log = new JdbcEventLog(reader, recent);
+    incidentService = new JdbcIncidentService(reader, recent);
     recording = writer;
     durability = writer;
     thread = Thread.ofVirtual().start(writer);
@@ -86,10 +86,10 @@ final class TestObserver implements AutoCloseable {
   /** Every incident as bytes, those in memory and those that only the store holds. */
   Map<UUID, String> incidentsAsJson() throws JsonProcessingException {
     Map<UUID, String> all = new TreeMap<>();
-    for (Incident incident : incidents.page(null, 500)) {
+    for (Incident incident : incidentService.page(null, 500)) {
       all.put(incident.id(), JSON.writeValueAsString(incident));
     }
-    for (Incident incident : incidents.recent(500)) {
+    for (Incident incident : incidentService.recent(500)) {
       assertThat(JSON.writeValueAsString(incident)).isEqualTo(all.get(incident.id()));
     }
     return all;

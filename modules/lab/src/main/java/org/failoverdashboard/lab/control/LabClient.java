@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabStatus;
 
-/** Talks to the lab of another process through {@link LabControl}. */
+/** Talks to the lab of another process through {@link LabControlServer}. */
 public final class LabClient {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final ControlFile file;
+  private final LabControlFile file;
 
-  private LabClient(ControlFile file) {
+  private LabClient(LabControlFile file) {
     this.file = file;
   }
 
@@ -34,7 +34,7 @@ public final class LabClient {
    */
   public static LabClient in(Path directory) {
     try {
-      return new LabClient(ControlFile.read(directory));
+      return new LabClient(LabControlFile.read(directory));
     } catch (IOException e) {
       throw new LabException("Cannot read the lab's control file: " + e.getMessage(), e);
     }

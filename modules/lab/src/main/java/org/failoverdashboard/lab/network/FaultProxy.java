@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
-import org.failoverdashboard.lab.network.Links.Jitter;
+import org.failoverdashboard.lab.network.ProxyLinks.Jitter;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class FaultProxy implements AutoCloseable {
   private final HostPort server;
   private final boolean asksPeers;
   private final Time time;
-  private final Links links = new Links();
+  private final ProxyLinks links = new ProxyLinks();
   private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
   private final ServerSocket listener;
 
@@ -194,9 +194,9 @@ public final class FaultProxy implements AutoCloseable {
   private @Nullable ProxiedConnection connect(Socket client) {
     Socket upstream = new Socket();
     try {
-      links.awaitSound(Links.UNKNOWN, Direction.TO_SERVER);
-      links.awaitSound(Links.UNKNOWN, Direction.FROM_SERVER);
-      if (links.of(Links.UNKNOWN).cut()) {
+      links.awaitSound(ProxyLinks.UNKNOWN, Direction.TO_SERVER);
+      links.awaitSound(ProxyLinks.UNKNOWN, Direction.FROM_SERVER);
+      if (links.of(ProxyLinks.UNKNOWN).cut()) {
         throw new IOException("the link is cut");
       }
       upstream.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_LIMIT_MS);

@@ -17,11 +17,11 @@ final class ProxiedConnection {
   private final Socket server;
   private final InputStream fromClient;
   private final String peer;
-  private final Links links;
+  private final ProxyLinks links;
   private final Time time;
 
   private ProxiedConnection(
-      Socket client, Socket server, InputStream fromClient, String peer, Links links, Time time) {
+      Socket client, Socket server, InputStream fromClient, String peer, ProxyLinks links, Time time) {
     this.client = client;
     this.server = server;
     this.fromClient = fromClient;
@@ -31,15 +31,15 @@ final class ProxiedConnection {
   }
 
   static ProxiedConnection open(
-      Socket client, Socket server, boolean asksPeer, Links links, Time time) throws IOException {
+      Socket client, Socket server, boolean asksPeer, ProxyLinks links, Time time) throws IOException {
     client.setTcpNoDelay(true);
     server.setTcpNoDelay(true);
     if (!asksPeer) {
       return new ProxiedConnection(
-          client, server, client.getInputStream(), Links.UNKNOWN, links, time);
+          client, server, client.getInputStream(), ProxyLinks.UNKNOWN, links, time);
     }
     BufferedInputStream in = new BufferedInputStream(client.getInputStream(), 1 << 16);
-    String peer = StartupPacket.applicationName(in).orElse(Links.UNKNOWN);
+    String peer = StartupPacket.applicationName(in).orElse(ProxyLinks.UNKNOWN);
     if (links.of(peer).cut()) {
       throw new IOException("the link of " + peer + " is cut");
     }
@@ -69,12 +69,12 @@ final class ProxiedConnection {
 
   private void carry(Direction direction) {
     try {
-      Pump pump =
+      ByteForwarder byteForwarder =
           switch (direction) {
             case TO_SERVER ->
-                new Pump(fromClient, server.getOutputStream(), peer, direction, links, time);
+                new ByteForwarder(fromClient, server.getOutputStream(), peer, direction, links, time);
             case FROM_SERVER ->
-                new Pump(
+                new ByteForwarder(
                     server.getInputStream(),
                     client.getOutputStream(),
                     peer,
@@ -82,7 +82,7 @@ final class ProxiedConnection {
                     links,
                     time);
           };
-      pump.run();
+      byteForwarder.run();
       // PostgreSQL never half-closes: the end of one direction is the end of the connection.
       Sockets.close(client);
       Sockets.close(server);

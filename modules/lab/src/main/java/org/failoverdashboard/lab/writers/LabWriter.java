@@ -23,19 +23,19 @@ public final class LabWriter implements AutoCloseable {
   private static final Duration CONNECT_AGAIN = Duration.ofMillis(50);
   private static final Duration KEEP_WARM = Duration.ofMillis(250);
 
-  private final List<WriterSeat> seats;
+  private final List<WriterSessionHolder> seats;
   private final Duration interval;
   private final Time time;
   private final AcknowledgedCommits promises = new AcknowledgedCommits();
   private final Thread thread;
   private volatile boolean closed;
-  private volatile @Nullable WriterSeat writing;
+  private volatile @Nullable WriterSessionHolder writing;
   private long id;
 
   private LabWriter(LabCluster cluster, Duration interval, Duration patience, Time time) {
     this.seats =
         cluster.nodes().stream()
-            .map(node -> new WriterSeat(node.name(), node.address(), cluster.writer(), patience))
+            .map(node -> new WriterSessionHolder(node.name(), node.address(), cluster.writer(), patience))
             .toList();
     this.interval = interval;
     this.time = time;
@@ -69,18 +69,18 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** The longest time without a commit between two; empty for fewer than two commits. */
-  public Optional<Gap> longestGap() {
-    return Gap.between(acknowledged()).max(Comparator.comparing(Gap::length));
+  public Optional<CommitGap> longestGap() {
+    return CommitGap.between(acknowledged()).max(Comparator.comparing(CommitGap::length));
   }
 
   /** The longest of {@link #gapsSince}. */
-  public Optional<Gap> longestGapSince(long nanoTime) {
-    return gapsSince(nanoTime).max(Comparator.comparing(Gap::length));
+  public Optional<CommitGap> longestGapSince(long nanoTime) {
+    return gapsSince(nanoTime).max(Comparator.comparing(CommitGap::length));
   }
 
   /** The gaps among the commits acknowledged at or after the instant. */
-  public Stream<Gap> gapsSince(long nanoTime) {
-    return Gap.between(
+  public Stream<CommitGap> gapsSince(long nanoTime) {
+    return CommitGap.between(
         acknowledged().stream().filter(row -> row.nanoTime() - nanoTime >= 0).toList());
   }
 
@@ -99,13 +99,13 @@ public final class LabWriter implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    seats.forEach(WriterSeat::leave);
+    seats.forEach(WriterSessionHolder::leave);
   }
 
   private void run() {
     try {
       while (!closed) {
-        WriterSeat seat = writing;
+        WriterSessionHolder seat = writing;
         writing = seat == null ? find() : write(seat);
       }
     } catch (InterruptedException e) {
@@ -114,7 +114,7 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Returns the seat after a commit, null after a failure. */
-  private @Nullable WriterSeat write(WriterSeat seat) throws InterruptedException {
+  private @Nullable WriterSessionHolder write(WriterSessionHolder seat) throws InterruptedException {
     long next = time.nanoTime() + interval.toNanos();
     long row = id++;
     try {
@@ -134,9 +134,9 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Asks every node on a thread of its own until one takes writes. */
-  private WriterSeat find() throws InterruptedException {
-    CompletableFuture<WriterSeat> found = new CompletableFuture<>();
-    for (WriterSeat seat : seats) {
+  private WriterSessionHolder find() throws InterruptedException {
+    CompletableFuture<WriterSessionHolder> found = new CompletableFuture<>();
+    for (WriterSessionHolder seat : seats) {
       Thread.ofVirtual().start(() -> ask(seat, found));
     }
     try {
@@ -146,7 +146,7 @@ public final class LabWriter implements AutoCloseable {
     }
   }
 
-  private void ask(WriterSeat seat, CompletableFuture<WriterSeat> found) {
+  private void ask(WriterSessionHolder seat, CompletableFuture<WriterSessionHolder> found) {
     try {
       while (!closed && !found.isDone()) {
         if (seat.isWritable()) {
@@ -161,7 +161,7 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Sessions end unnoticed while nobody uses them: when their node is copied anew, for one. */
-  private void keepWarm(WriterSeat seat) {
+  private void keepWarm(WriterSessionHolder seat) {
     try {
       while (!closed) {
         if (seat != writing) {

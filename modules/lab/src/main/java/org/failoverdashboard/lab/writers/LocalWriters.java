@@ -73,8 +73,8 @@ public final class LocalWriters implements AutoCloseable {
   }
 
   private void keepTrying(LabNode node) {
-    WriterSeat behindProxies =
-        new WriterSeat(node.name(), node.server().address(), cluster.writer(), patience);
+    WriterSessionHolder behindProxies =
+        new WriterSessionHolder(node.name(), node.server().address(), cluster.writer(), patience);
     try {
       while (!closed) {
         time.sleep(tryOnce(behindProxies));
@@ -87,7 +87,7 @@ public final class LocalWriters implements AutoCloseable {
   }
 
   /** Returns how long to wait before the next try. */
-  private Duration tryOnce(WriterSeat seat) {
+  private Duration tryOnce(WriterSessionHolder seat) {
     try {
       if (!seat.use(WriterSession::isWritable)) {
         return STANDBY_AGAIN;

@@ -52,7 +52,7 @@ final class ArchiveWriter implements AutoCloseable {
   }
 
   /** Adds all rows of a table, as the connection's transaction sees them. */
-  Manifest.Table add(
+  BackupManifest.Table add(
       Connection connection, String table, List<String> columns, List<String> partitions)
       throws IOException, SQLException {
     zip.putNextEntry(new ZipEntry(TABLES + table));
@@ -62,14 +62,14 @@ final class ArchiveWriter implements AutoCloseable {
         connection
             .unwrap(PGConnection.class)
             .getCopyAPI()
-            .copyOut(sql, new DigestOutputStream(new Open(zip), digest));
+            .copyOut(sql, new DigestOutputStream(new NonClosingStream(zip), digest));
     zip.closeEntry();
-    return new Manifest.Table(
+    return new BackupManifest.Table(
         table, columns, rows, HexFormat.of().formatHex(digest.digest()), partitions);
   }
 
   /** Writes the manifest, flushes the file and renames it. */
-  void finish(Manifest manifest) throws IOException {
+  void finish(BackupManifest manifest) throws IOException {
     zip.putNextEntry(new ZipEntry(MANIFEST));
     zip.write(new JsonMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest));
     zip.closeEntry();
@@ -94,8 +94,8 @@ final class ArchiveWriter implements AutoCloseable {
   }
 
   /** Keeps the ZIP stream open when a table's stream is closed. */
-  private static final class Open extends FilterOutputStream {
-    Open(OutputStream out) {
+  private static final class NonClosingStream extends FilterOutputStream {
+    NonClosingStream(OutputStream out) {
       super(out);
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.events.ChainReport;
+import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Writes a consistent snapshot of a running control database to a backup file. */
@@ -24,33 +24,33 @@ final class BackupWriter {
   /**
    * @param now the timestamp for the manifest
    */
-  Manifest write(Path file, Instant now) throws SQLException, IOException {
+  BackupManifest write(Path file, Instant now) throws SQLException, IOException {
     try (ArchiveWriter archive = new ArchiveWriter(file);
         Connection connection = control.getConnection()) {
       beginSnapshot(connection);
-      Catalog catalog = new Catalog(connection);
-      List<Manifest.Table> tables = new ArrayList<>();
+      SchemaCatalog catalog = new SchemaCatalog(connection);
+      List<BackupManifest.Table> tables = new ArrayList<>();
       for (String table : catalog.tables()) {
         tables.add(
             archive.add(connection, table, catalog.columns(table), catalog.partitions(table)));
       }
       // Events appended after the snapshot have higher positions.
-      ChainReport chain =
+      HashChainReport chain =
           StandaloneHistory.verify(
               control,
               Sql.one(
                   connection,
                   "select coalesce(max(position), 0) from event",
                   row -> row.getLong(1)));
-      Manifest manifest =
-          new Manifest(
-              Manifest.FORMAT,
+      BackupManifest manifest =
+          new BackupManifest(
+              BackupManifest.FORMAT,
               now.toString(),
               catalog.schemaVersion(),
               Sql.one(connection, "show server_version", row -> row.getString(1)),
               chain.events(),
               chain.ends().toString(),
-              chain.holds(),
+              chain.intact(),
               tables);
       archive.finish(manifest);
       return manifest;

@@ -12,7 +12,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -46,11 +46,11 @@ final class Pooler implements AutoCloseable {
             ignore_startup_parameters = extra_float_digits
             """
                 .formatted(server.settings().port(), server.settings().password(), port, SESSIONS));
-    RunAs.detect().own(home);
-    RunAs.detect().own(settings);
+    ProcessUser.detect().chown(home);
+    ProcessUser.detect().chown(settings);
     process =
         ChildProcess.start(
-            RunAs.detect(),
+            ProcessUser.detect(),
             List.of(PROGRAM.toString(), settings.toString()),
             Map.of(),
             home,

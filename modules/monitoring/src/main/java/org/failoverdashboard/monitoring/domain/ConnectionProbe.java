@@ -25,7 +25,7 @@ public final class ConnectionProbe {
 
   private final NodeId node;
   private final NodeMonitor.Server server;
-  private final ClusterWatch watch;
+  private final ClusterMonitor watch;
   private final ExitEvidence evidence;
   private final Runnable onShutdown;
   private final Time time;
@@ -38,7 +38,7 @@ public final class ConnectionProbe {
   public ConnectionProbe(
       NodeId node,
       NodeMonitor.Server server,
-      ClusterWatch watch,
+      ClusterMonitor watch,
       ExitEvidence evidence,
       Runnable onShutdown,
       Time time) {
@@ -61,7 +61,7 @@ public final class ConnectionProbe {
           pause(probeInterval());
         } else {
           connect(seen);
-          pause(seen.takesWrites() ? PRIMARY_INTERVAL : STANDBY_INTERVAL);
+          pause(seen.acceptsWrites() ? PRIMARY_INTERVAL : STANDBY_INTERVAL);
         }
       }
     } finally {
@@ -110,7 +110,7 @@ public final class ConnectionProbe {
       return;
     }
     try {
-      session.awaitEnd(duration);
+      session.awaitDisconnect(duration);
     } catch (NodeException ended) {
       evidence.sessionEnded(ended.exit(), time.nanoTime());
       closeIdle();

@@ -41,7 +41,7 @@ public final class ExitEvidence {
     switch (kind) {
       case REFUSED, RESET -> {
         if (exit == Exit.NOT_SEEN) {
-          return new ProbeResult.Failed(FailureKind.BLOCKED, FailureKind.BLOCKED.words());
+          return new ProbeResult.Failed(FailureKind.BLOCKED, FailureKind.BLOCKED.description());
         }
         portClosed = true;
       }

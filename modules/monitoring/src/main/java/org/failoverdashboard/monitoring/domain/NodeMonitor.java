@@ -26,10 +26,10 @@ public final class NodeMonitor {
   /** An authenticated connection. */
   public interface Session extends AutoCloseable {
     /** Reads the server's state within the timeout. */
-    ServerState look(Duration patience) throws NodeException, InterruptedException;
+    ServerState probe(Duration patience) throws NodeException, InterruptedException;
 
     /** Waits for the given time, and throws as soon as the connection is lost. */
-    void awaitEnd(Duration patience) throws NodeException, InterruptedException;
+    void awaitDisconnect(Duration patience) throws NodeException, InterruptedException;
 
     @Override
     void close();
@@ -79,7 +79,7 @@ public final class NodeMonitor {
   /** Monitors the node until the thread is interrupted. */
   public void run() throws InterruptedException {
     while (true) {
-      watchOneConnection();
+      monitorOneConnection();
     }
   }
 
@@ -88,7 +88,7 @@ public final class NodeMonitor {
     reconnect = true;
   }
 
-  private void watchOneConnection() throws InterruptedException {
+  private void monitorOneConnection() throws InterruptedException {
     reconnect = false;
     long sent = time.nanoTime();
     boolean answered = false;
@@ -96,9 +96,9 @@ public final class NodeMonitor {
       lastRoundTrip = Duration.ofNanos(time.nanoTime() - sent).dividedBy(ROUND_TRIPS_TO_SIGN_IN);
       while (!reconnect) {
         sent = time.nanoTime();
-        look(session, sent);
+        probe(session, sent);
         answered = true;
-        session.awaitEnd(policy.probeInterval());
+        session.awaitDisconnect(policy.probeInterval());
       }
     } catch (NodeException failure) {
       if (answered) {
@@ -131,8 +131,8 @@ public final class NodeMonitor {
     }
   }
 
-  private void look(Session session, long sent) throws NodeException, InterruptedException {
-    ServerState state = session.look(patience());
+  private void probe(Session session, long sent) throws NodeException, InterruptedException {
+    ServerState state = session.probe(probeTimeout());
     lastRoundTrip = state.roundTrip();
     evidence.served(sent);
     failures = 0;
@@ -141,7 +141,7 @@ public final class NodeMonitor {
   }
 
   /** Half the silence limit, so that suspicion precedes confirmation; longer for distant nodes. */
-  private Duration patience() {
+  private Duration probeTimeout() {
     long halfNanos = policy.silenceLimit().toNanos() / 2;
     long farNanos = 3 * lastRoundTrip.toNanos();
     return Duration.ofNanos(Math.max(halfNanos, farNanos));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * are then not routed to it, and a failover is judged by its last state before the restart.
  * Standbys in maintenance are ignored, which is how an operator accepts an intentional restore.
  *
- * <p>Not thread-safe; {@link ClusterWatch} calls it under its lock.
+ * <p>Not thread-safe; {@link ClusterMonitor} calls it under its lock.
  */
 final class PrimaryVerifier {
   /** A standby and the WAL position that the primary must have reached to feed it. */
@@ -63,7 +63,7 @@ final class PrimaryVerifier {
     }
     var failed =
         new ProbeResult.Failed(
-            FailureKind.DATA_MISSING, FailureKind.DATA_MISSING.words() + ": " + reason);
+            FailureKind.DATA_MISSING, FailureKind.DATA_MISSING.description() + ": " + reason);
     return (restarted || before == null ? seen : seen.forgetting(probe.node()))
         .after(
             new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
@@ -135,7 +135,7 @@ final class PrimaryVerifier {
     unmet =
         standbys.stream()
             .map(node -> {
-              Lsn held = node.held().max(last(node).replayed());
+              Lsn held = node.highestPosition().max(last(node).replayed());
               return new Required(
                   node.node().id(),
                   limit != null && limit.compareTo(held) < 0 ? limit : held,

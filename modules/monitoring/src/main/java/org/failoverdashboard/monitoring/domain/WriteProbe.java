@@ -30,7 +30,7 @@ public final class WriteProbe {
      *
      * @return {@link WriteCheck.Refused} if the disk is full; null on timeout
      */
-    WriteCheck.@Nullable Result room(Node primary, Duration patience)
+    WriteCheck.@Nullable Result checkDiskSpace(Node primary, Duration patience)
         throws NodeException, InterruptedException;
 
     /** Aborts the connection without waiting for a write in progress. */
@@ -71,7 +71,7 @@ public final class WriteProbe {
 
   private static final Duration AFTER_TROUBLE = Duration.ofSeconds(5);
   private static final Duration SECOND_TRY = Duration.ofMillis(500);
-  private static final Duration WHILE_THERE_IS_ROOM = Duration.ofMinutes(1);
+  private static final Duration SPACE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
   /** PostgreSQL's {@code disk_full}. */
   private static final String DISK_FULL = "53100";
@@ -104,7 +104,7 @@ public final class WriteProbe {
         Optional<NodeObservations> primary = inUse();
         if (primary.isEmpty()) {
           connection.drop();
-        } else if (takesWrites(primary.get())) {
+        } else if (acceptsWrites(primary.get())) {
           tryOn(primary.get().node());
         }
       }
@@ -146,46 +146,46 @@ public final class WriteProbe {
         .filter(node -> !node.node().maintenance() && node.current().isPresent());
   }
 
-  private static boolean takesWrites(NodeObservations primary) {
+  private static boolean acceptsWrites(NodeObservations primary) {
     return primary.current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
   /** Retries a rejected write once, because the error may affect only that session. */
   private void tryOn(Node primary) throws InterruptedException {
-    WriteCheck.Result result = cameOf(primary);
+    WriteCheck.Result result = attemptWrite(primary);
     if (result instanceof WriteCheck.Refused) {
       time.sleep(SECOND_TRY);
-      boolean still = inUse().filter(WriteProbe::takesWrites).isPresent();
-      result = still ? cameOf(primary) : null;
+      boolean still = inUse().filter(WriteProbe::acceptsWrites).isPresent();
+      result = still ? attemptWrite(primary) : null;
     }
-    if (result instanceof WriteCheck.Accepted && isRoomDue()) {
-      String missing = room(primary);
+    if (result instanceof WriteCheck.Accepted && isSpaceCheckDue()) {
+      String missing = confirmedSpaceError(primary);
       roomSeenNanos = missing == null ? time.nanoTime() : null;
       result = missing == null ? result : new WriteCheck.NoRoom(missing);
     }
     if (result != null) {
-      tell(primary, result);
+      report(primary, result);
     }
   }
 
-  private boolean isRoomDue() {
+  private boolean isSpaceCheckDue() {
     Long seenNanos = roomSeenNanos;
-    return seenNanos == null || time.nanoTime() - seenNanos >= WHILE_THERE_IS_ROOM.toNanos();
+    return seenNanos == null || time.nanoTime() - seenNanos >= SPACE_CHECK_INTERVAL.toNanos();
   }
 
   /** Returns the disk-full error, or null. A changed result must be seen twice. */
-  private @Nullable String room(Node primary) throws InterruptedException {
-    String missing = roomNow(primary);
-    if (seen.get().lackRoom() == (missing != null)) {
+  private @Nullable String confirmedSpaceError(Node primary) throws InterruptedException {
+    String missing = spaceError(primary);
+    if (seen.get().primaryOutOfSpace() == (missing != null)) {
       return missing;
     }
     time.sleep(SECOND_TRY);
-    return roomNow(primary);
+    return spaceError(primary);
   }
 
-  private @Nullable String roomNow(Node primary) throws InterruptedException {
+  private @Nullable String spaceError(Node primary) throws InterruptedException {
     try {
-      WriteCheck.Result result = connection.room(primary, policy.writeStallLimit());
+      WriteCheck.Result result = connection.checkDiskSpace(primary, policy.writeStallLimit());
       if (result == null) {
         connection.drop();
       }
@@ -205,7 +205,7 @@ public final class WriteProbe {
   }
 
   /** Makes one test write; returns null on a network problem. */
-  private WriteCheck.@Nullable Result cameOf(Node primary) throws InterruptedException {
+  private WriteCheck.@Nullable Result attemptWrite(Node primary) throws InterruptedException {
     try {
       Write write = connection.write(primary);
       while (!write.endedWithin(policy.writeStallLimit())) {
@@ -215,8 +215,8 @@ public final class WriteProbe {
           connection.drop();
           return null;
         }
-        tell(primary, new WriteCheck.Stuck(waitsFor));
-        if (waitsFor.equals(Stalls.WAITS_FOR_STANDBYS)) {
+        report(primary, new WriteCheck.Stuck(waitsFor));
+        if (waitsFor.equals(WriteStallDetector.WAITS_FOR_STANDBYS)) {
           write.cancel();
         }
       }
@@ -227,7 +227,7 @@ public final class WriteProbe {
     }
   }
 
-  private void tell(Node primary, WriteCheck.Result result) {
+  private void report(Node primary, WriteCheck.Result result) {
     sink.checked(primary, new WriteCheck(time.nanoTime(), result));
   }
 }

@@ -51,16 +51,16 @@ final class ControlConnections implements NodeConnections {
   }
 
   @Override
-  public <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException {
+  public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
     boolean hurries = timeout.compareTo(Duration.ofSeconds(1)) < 0;
-    try (Connection connection = hurries ? connector.open(node) : connector.openCalmly(node)) {
+    try (Connection connection = hurries ? connector.open(node) : connector.openWithLongTimeout(node)) {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);
     }
   }
 
   @Override
-  public <T> T in(String database, Node node, Duration timeout, Work<T> work) throws SQLException {
+  public <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work) throws SQLException {
     try (Connection connection = connector.openIn(database, node)) {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);
@@ -68,7 +68,7 @@ final class ControlConnections implements NodeConnections {
   }
 
   @Override
-  public Connection asReceiver(Node node) throws SQLException {
+  public Connection openReplicationConnection(Node node) throws SQLException {
     return connector.openAsReceiver(node);
   }
 
@@ -80,7 +80,7 @@ final class ControlConnections implements NodeConnections {
     try {
       Slot slot = slots.computeIfAbsent(node.id(), id -> new Slot());
       if (slot.connection == null) {
-        offer(slot, node, connector.openCalmly(node));
+        offer(slot, node, connector.openWithLongTimeout(node));
       }
       with(node, timeout, exercise);
     } catch (SQLException notNow) {

@@ -2,21 +2,21 @@ package org.failoverdashboard.monitoring.internal;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.monitoring.api.views.LiveState;
-import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.regions.api.time.Turns;
+import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
 
 /**
  * Wires up the monitoring components, with or without a container. It has no timers: the caller
- * must perform each {@link Duty} at its interval.
+ * must perform each {@link MonitoringTask} at its interval.
  */
 public final class MonitoringAssembly {
   /** A periodic task, whose first run is immediate. */
-  public enum Duty {
+  public enum MonitoringTask {
     REFRESH(Duration.ofSeconds(5)),
     RECONSIDER(Duration.ofMillis(250)),
     /** Exercises control connections in batches, each one every five seconds. */
@@ -24,7 +24,7 @@ public final class MonitoringAssembly {
 
     private final Duration every;
 
-    Duty(Duration every) {
+    MonitoringTask(Duration every) {
       this.every = every;
     }
 
@@ -33,31 +33,31 @@ public final class MonitoringAssembly {
     }
   }
 
-  private final Turns warming = new Turns(20);
+  private final RoundRobinBatcher warming = new RoundRobinBatcher(20);
   private final Inventory inventory;
   private final ControlConnections connections;
-  private final Monitors monitors;
+  private final MonitorRegistry monitorRegistry;
 
   /**
-   * @param announcer receives the monitoring results
+   * @param monitoringListener receives the monitoring results
    * @param threads creates one thread per monitored node, and short-lived ones
    * @param observer the name of this instance
    */
   public MonitoringAssembly(
-      Inventory inventory, Announcer announcer, ThreadFactory threads, String observer, Time time) {
+      Inventory inventory, MonitoringListener monitoringListener, ThreadFactory threads, String observer, Time time) {
     NodeConnector connector = new NodeConnector(inventory);
     this.inventory = inventory;
     this.connections = new ControlConnections(connector);
-    this.monitors =
-        new Monitors(inventory, connector, connections, announcer, threads, observer, time);
+    this.monitorRegistry =
+        new MonitorRegistry(inventory, connector, connections, monitoringListener, threads, observer, time);
   }
 
-  public ClusterWatches watches() {
-    return monitors;
+  public MonitoringService watches() {
+    return monitorRegistry;
   }
 
-  public LiveState liveState() {
-    return monitors;
+  public LiveClusterViews liveState() {
+    return monitorRegistry;
   }
 
   public NodeConnections connections() {
@@ -65,25 +65,25 @@ public final class MonitoringAssembly {
   }
 
   /** Runs a periodic task once. */
-  public void perform(Duty duty) {
-    switch (duty) {
+  public void perform(MonitoringTask monitoringTask) {
+    switch (monitoringTask) {
       case REFRESH -> {
         inventory.refresh();
-        monitors.reconcile();
+        monitorRegistry.reconcile();
       }
-      case RECONSIDER -> monitors.reconsider();
-      case WARM -> monitors.warm(warming);
+      case RECONSIDER -> monitorRegistry.reevaluate();
+      case WARM -> monitorRegistry.warm(warming);
     }
   }
 
   /** Updates the monitors after nodes were added, removed or changed. */
   public void inventoryChanged() {
-    monitors.reconcile();
+    monitorRegistry.reconcile();
   }
 
   /** Stops all monitoring. */
   public void stop() {
-    monitors.stopAll();
+    monitorRegistry.stopAll();
     ScramProvider.uninstall();
   }
 }

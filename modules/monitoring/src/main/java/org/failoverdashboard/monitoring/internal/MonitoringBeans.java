@@ -8,15 +8,15 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.views.LiveState;
-import org.failoverdashboard.monitoring.domain.ClusterWatch;
-import org.failoverdashboard.monitoring.domain.ViewTransitions;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.domain.ClusterMonitor;
+import org.failoverdashboard.monitoring.domain.StateChangeEvents;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** CDI producers for the monitoring services. */
@@ -33,14 +33,14 @@ class MonitoringBeans {
       Event<ClusterViewChanged> changed,
       Event<DomainEvent> happened,
       @ConfigProperty(name = "failover.observer") String observer,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
-    ClusterWatch.Events announcer =
-        new ClusterWatch.Events(
+    ClusterMonitor.Events announcer =
+        new ClusterMonitor.Events(
             observed::fire,
             changed::fire,
             happened::fire,
-            new ViewTransitions(observer, ids, time));
+            new StateChangeEvents(observer, idGenerator, time));
     return new MonitoringAssembly(inventory, announcer, threads, observer, time);
   }
 
@@ -52,13 +52,13 @@ class MonitoringBeans {
 
   @Produces
   @Singleton
-  ClusterWatches watching(MonitoringAssembly monitoring) {
+  MonitoringService watching(MonitoringAssembly monitoring) {
     return monitoring.watches();
   }
 
   @Produces
   @Singleton
-  LiveState liveState(MonitoringAssembly monitoring) {
+  LiveClusterViews liveState(MonitoringAssembly monitoring) {
     return monitoring.liveState();
   }
 }

@@ -16,7 +16,7 @@ import jakarta.ejb.TransactionAttributeType;
 import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
-import org.failoverdashboard.monitoring.internal.MonitoringAssembly.Duty;
+import org.failoverdashboard.monitoring.internal.MonitoringAssembly.MonitoringTask;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
 /** Runs the periodic monitoring tasks. Timers are not persistent: each instance runs its own. */
@@ -34,14 +34,14 @@ public class MonitoringTimers {
   /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
-    for (Duty duty : Duty.values()) {
-      timers.createIntervalTimer(0, duty.every().toMillis(), new TimerConfig(duty.name(), false));
+    for (MonitoringTask monitoringTask : MonitoringTask.values()) {
+      timers.createIntervalTimer(0, monitoringTask.every().toMillis(), new TimerConfig(monitoringTask.name(), false));
     }
   }
 
   @Timeout
   void due(Timer timer) {
-    monitoring.perform(Duty.valueOf((String) timer.getInfo()));
+    monitoring.perform(MonitoringTask.valueOf((String) timer.getInfo()));
   }
 
   public void inventoryChanged(@Observes InventoryChanged changed) {

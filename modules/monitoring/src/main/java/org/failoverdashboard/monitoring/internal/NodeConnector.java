@@ -12,7 +12,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
-import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -30,13 +30,13 @@ final class NodeConnector {
    * The timeout for non-urgent connections. A busy server finishes abandoned logins, so quick
    * retries would add to its load.
    */
-  private static final Duration CALM = Duration.ofSeconds(10);
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * Lets the server detect a vanished client within 20 s instead of two hours (PostgreSQL manual,
    * 19.3.2; tcp(7)).
    */
-  private static final String NOTICED_SOON =
+  private static final String TCP_KEEPALIVES =
       " -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3";
 
   /**
@@ -51,11 +51,11 @@ final class NodeConnector {
         case when current_setting('transaction_timeout', true) <> '0'
           then set_config('transaction_timeout', '0', false) end
       """
-          .replace("{source}", ServerSettings.COMMIT_SOURCE);
+          .replace("{source}", ServerSettingsSql.COMMIT_SOURCE);
 
   private final Inventory inventory;
   private final Driver driver = new Driver();
-  private final SaltedPasswords salted = new SaltedPasswords();
+  private final SaltedPasswordCache salted = new SaltedPasswordCache();
 
   NodeConnector(Inventory inventory) {
     ScramProvider.install();
@@ -66,11 +66,11 @@ final class NodeConnector {
    * @throws SQLException from the driver, or with SQLSTATE 58P01 if the password is unavailable
    */
   Connection open(Node node) throws SQLException {
-    return heeding(connect(node, credentials(node).database(), SHORTEST, Map.of()));
+    return configured(connect(node, credentials(node).database(), SHORTEST, Map.of()));
   }
 
   Connection openIn(String database, Node node) throws SQLException {
-    return heeding(connect(node, database, SHORTEST, Map.of()));
+    return configured(connect(node, database, SHORTEST, Map.of()));
   }
 
   /**
@@ -88,12 +88,12 @@ final class NodeConnector {
             "preferQueryMode",
             "simple",
             "options",
-            SessionSettings.OPTIONS + NOTICED_SOON));
+            SessionSettings.OPTIONS + TCP_KEEPALIVES));
   }
 
   /** Connects with a long timeout, for non-urgent work. */
-  Connection openCalmly(Node node) throws SQLException {
-    return heeding(connect(node, credentials(node).database(), CALM, Map.of()));
+  Connection openWithLongTimeout(Node node) throws SQLException {
+    return configured(connect(node, credentials(node).database(), LONG_TIMEOUT, Map.of()));
   }
 
   private Connection connect(
@@ -124,9 +124,9 @@ final class NodeConnector {
     return connection;
   }
 
-  private static Connection heeding(Connection connection) throws SQLException {
+  private static Connection configured(Connection connection) throws SQLException {
     try {
-      heedServer(connection);
+      applyServerCommitLevel(connection);
       return connection;
     } catch (SQLException failure) {
       connection.close();
@@ -138,7 +138,7 @@ final class NodeConnector {
    * Applies the server's {@code synchronous_commit} over any role or database setting, so that test
    * writes wait for the same standbys as a client's writes.
    */
-  private static void heedServer(Connection connection) throws SQLException {
+  private static void applyServerCommitLevel(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       String source;
       try (ResultSet row = statement.executeQuery(SOURCE)) {
@@ -146,7 +146,7 @@ final class NodeConnector {
         source = row.getString(1);
       }
       if (!source.equals("session")) {
-        String commit = source.equals("files") ? ServerSettings.COMMIT : "'on'";
+        String commit = source.equals("files") ? ServerSettingsSql.COMMIT : "'on'";
         statement.execute("select set_config('synchronous_commit', " + commit + ", false)");
       }
     }
@@ -157,7 +157,7 @@ final class NodeConnector {
   }
 
   /** Returns the cache of SCRAM salted passwords. */
-  SaltedPasswords salted() {
+  SaltedPasswordCache salted() {
     return salted;
   }
 

@@ -2,10 +2,10 @@ package org.failoverdashboard.monitoring.internal;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
-import org.failoverdashboard.monitoring.api.sql.ServerSettings;
-import org.failoverdashboard.monitoring.api.sql.StandbyTimeline;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.monitoring.api.sql.StandbyTimelineSql;
 
 /**
  * The SQL statements of the probe. All return the same columns.
@@ -110,7 +110,7 @@ final class ProbeStatement {
 
   /** Returns the statement for a primary, including the synchronous commit exemptions. */
   static String ofAPrimaryWithExempt(int versionNumber) {
-    return ofAPrimary(ServerSettings.exempt(versionNumber));
+    return ofAPrimary(ServerSettingsSql.exempt(versionNumber));
   }
 
   private static String ofAPrimary(String exempt) {
@@ -120,8 +120,8 @@ final class ProbeStatement {
   /**
    * Where a session can read the server-wide settings.
    *
-   * @param readOnly the value of {@link ServerSettings#READ_ONLY_SOURCE}
-   * @param commit the value of {@link ServerSettings#COMMIT_SOURCE}
+   * @param readOnly the value of {@link ServerSettingsSql#READ_ONLY_SOURCE}
+   * @param commit the value of {@link ServerSettingsSql#COMMIT_SOURCE}
    */
   record Sources(String readOnly, String commit) {
     /** Caches the few dozen variants, because building one costs a third of executing it. */
@@ -136,14 +136,14 @@ final class ProbeStatement {
       return statement
           .replace(
               READ_ONLY,
-              from(readOnly, READ_ONLY, ServerSettings.READ_ONLY_IN_FILES, ServerSettings.FENCED))
+              from(readOnly, READ_ONLY, ServerSettingsSql.READ_ONLY_IN_FILES, ServerSettingsSql.FENCED))
           .replace(
               COMMIT,
               from(
                   commit,
                   COMMIT,
-                  ServerSettings.COMMIT_IN_FILES,
-                  "'" + ServerSettings.UNREAD + "'"));
+                  ServerSettingsSql.COMMIT_IN_FILES,
+                  "'" + ServerSettingsSql.UNREAD + "'"));
     }
 
     private static String from(String source, String session, String files, String nowhere) {
@@ -156,15 +156,15 @@ final class ProbeStatement {
   }
 
   private static String of(boolean files, boolean identifier) {
-    return ANY.replace("{recorded}", StandbyTimeline.RECORDED)
+    return ANY.replace("{recorded}", StandbyTimelineSql.RECORDED)
         .replace(
             "{received}",
-            files ? "case when r.pid is null then " + StandbyTimeline.RECEIVED + " end" : "null")
+            files ? "case when r.pid is null then " + StandbyTimelineSql.RECEIVED + " end" : "null")
         .replace("{timeline}", TIMELINE_OF_A_PRIMARY)
         .replace("{senders}", SENDERS)
         .replace("{resolved}", Receiver.NAME)
         .replace("{name}", Receiver.nameBy("current_setting('primary_conninfo')"))
-        .replace("{startup}", Recovery.STARTUP)
+        .replace("{startup}", ReplayProgress.STARTUP)
         .replace("{backlog}", Integer.toString(BACKLOG))
         .replace(
             "{identifier}",

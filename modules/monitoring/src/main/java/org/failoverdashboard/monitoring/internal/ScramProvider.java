@@ -14,7 +14,7 @@ import javax.crypto.SecretKeyFactorySpi;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A security provider that routes PBKDF2 key derivation through {@link SaltedPasswords}, because
+ * A security provider that routes PBKDF2 key derivation through {@link SaltedPasswordCache}, because
  * the JDBC driver has no hook for a cache.
  */
 final class ScramProvider extends Provider {
@@ -61,7 +61,7 @@ final class ScramProvider extends Provider {
     @Override
     protected SecretKey engineGenerateSecret(KeySpec spec) throws InvalidKeySpecException {
       return spec instanceof PBEKeySpec password
-          ? SaltedPasswords.key(password, one -> factory().generateSecret(one))
+          ? SaltedPasswordCache.key(password, one -> factory().generateSecret(one))
           : given().generateSecret(spec);
     }
 

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.monitoring.Servers;
+import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -117,13 +117,13 @@ class NodeMonitorTest {
     }
     return new NodeMonitor.Session() {
       @Override
-      public ServerState look(Duration patience) {
+      public ServerState probe(Duration patience) {
         time.pass(LOOK);
-        return Servers.primary("0/1000");
+        return ServerStates.primary("0/1000");
       }
 
       @Override
-      public void awaitEnd(Duration patience) throws NodeException, InterruptedException {
+      public void awaitDisconnect(Duration patience) throws NodeException, InterruptedException {
         if (ends.isEmpty()) {
           throw new InterruptedException();
         }

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.monitoring.Servers;
+import org.failoverdashboard.monitoring.ObservationScenario;
+import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PrimaryVerifierTest {
   private final PrimaryVerifier verifier = new PrimaryVerifier();
-  private ClusterObservations seen = Scene.healthy("a", "b").seen();
+  private ClusterObservations seen = ObservationScenario.healthy("a", "b").seen();
 
   private boolean accepts(int start, String identifier, int timeline, String position) {
     Lsn lsn = Lsn.parse(position);
@@ -51,8 +51,8 @@ class PrimaryVerifierTest {
         verifier.after(
             seen,
             new Observation(
-                primary, "test", Instant.EPOCH, Scene.nanos(1), new ProbeResult.Answered(state)));
-    return seen.primary().orElseThrow().takesWrites();
+                primary, "test", Instant.EPOCH, ObservationScenario.nanos(1), new ProbeResult.Answered(state)));
+    return seen.primary().orElseThrow().acceptsWrites();
   }
 
   @ParameterizedTest
@@ -84,16 +84,16 @@ class PrimaryVerifierTest {
   @Test
   void maintenanceOfTheStandbysAcceptsARestore() {
     assertThat(accepts(1, "7", 2, "0/F00")).isFalse();
-    seen = seen.with(seen.cluster().maintaining(Set.of(seen.others().getFirst().node().id())));
+    seen = seen.with(seen.cluster().withNodesInMaintenance(Set.of(seen.others().getFirst().node().id())));
     assertThat(accepts(1, "7", 2, "0/F00")).isTrue();
   }
 
   @Test
   void newInstanceRejectsAPrimaryThatNoStandbyMatches() {
     seen =
-        Scene.of("a", "b")
-            .answers("a", Servers.primary("0/F00"))
-            .answers("b", Servers.disconnectedStandby("0/1000"))
+        ObservationScenario.of("a", "b")
+            .answers("a", ServerStates.primary("0/F00"))
+            .answers("b", ServerStates.disconnectedStandby("0/1000"))
             .seen();
     assertThat(accepts(0, "7", 1, "0/F00")).isFalse();
     assertThat(seen.primary().orElseThrow().lastKnown()).isEmpty();

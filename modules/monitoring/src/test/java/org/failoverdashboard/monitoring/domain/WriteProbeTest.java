@@ -10,7 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.monitoring.Scene;
+import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck.Result;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -26,7 +26,7 @@ class WriteProbeTest implements WriteProbe.Connection {
 
   private static final Result FULL = new WriteCheck.Refused("53100", "ERROR: x.1: No space left");
 
-  private final Scene scene = Scene.healthy("eu", "us");
+  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
   private final Deque<Result> results = new ArrayDeque<>();
   private final Deque<Optional<Result>> rooms = new ArrayDeque<>();
   private final List<Result> told = new ArrayList<>();
@@ -81,12 +81,12 @@ class WriteProbeTest implements WriteProbe.Connection {
     results.addAll(List.of(some));
     WriteProbe probe =
         new WriteProbe(
-            scene::seen,
+            observationScenario::seen,
             Policy.FASTEST,
             this,
             (node, check) -> {
               told.add(check.result());
-              scene.checked(node.name(), check.result());
+              observationScenario.checked(node.name(), check.result());
             },
             new ManualTime());
     assertThatThrownBy(probe::run).isInstanceOf(InterruptedException.class);
@@ -120,7 +120,7 @@ class WriteProbeTest implements WriteProbe.Connection {
   }
 
   @Override
-  public @Nullable Result room(Node primary, Duration patience) {
+  public @Nullable Result checkDiskSpace(Node primary, Duration patience) {
     return rooms.isEmpty() ? DONE : rooms.poll().orElse(null);
   }
 

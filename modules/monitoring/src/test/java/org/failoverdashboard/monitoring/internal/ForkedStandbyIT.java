@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ForkedStandbyIT {
   @Test
   void showsWhereStandbyDivergedFromPrimary(@TempDir Path directory) throws IOException {
-    try (WatchedLab watched = new WatchedLab(directory, true)) {
+    try (MonitoredLab watched = new MonitoredLab(directory, true)) {
       LabNode forked = watched.lab.nodes().get(2);
       watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
       watched.execute(forked, "select pg_promote()");

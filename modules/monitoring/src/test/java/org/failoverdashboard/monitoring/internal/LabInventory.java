@@ -2,7 +2,7 @@ package org.failoverdashboard.monitoring.internal;
 
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -16,7 +16,7 @@ final class LabInventory extends FixedInventory {
   private volatile ServerTls tls = ServerTls.WHERE_OFFERED;
 
   LabInventory(LabCluster lab, Policy policy) {
-    super(Nodes.cluster(new ClusterId(Nodes.id(lab.name())), lab, policy, lab.nodes().getFirst()));
+    super(NodeFixtures.cluster(new ClusterId(NodeFixtures.id(lab.name())), lab, policy, lab.nodes().getFirst()));
     this.credentials = lab.observer();
   }
 

@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.util.UUID;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -38,9 +38,9 @@ class NodeConnectorTest {
   }
 
   private FailureKind kind(HostPort address) {
-    Node node = Nodes.node(new UUID(0, 1), "eu", "eu", address);
+    Node node = NodeFixtures.node(new UUID(0, 1), "eu", "eu", address);
     SQLException failure =
         catchThrowableOfType(SQLException.class, () -> new NodeConnector(inventory).open(node));
-    return ConnectionFailures.of(failure).kind();
+    return ConnectionFailureClassifier.of(failure).kind();
   }
 }

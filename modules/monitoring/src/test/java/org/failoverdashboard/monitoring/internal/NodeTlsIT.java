@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeTlsIT {
   private static final String UNTRUSTED = "has no trusted TLS certificate";
 
-  private WatchedLab watched;
+  private MonitoredLab watched;
   private CertificateAuthority authority;
   private CertificateAuthority another;
   private ServerCertificate right;
@@ -44,7 +44,7 @@ class NodeTlsIT {
     another = CertificateAuthority.in(directory.resolve("another"));
     right = authority.sign("right", "ip:127.0.0.1");
     trusted = directory.resolve("trusted.pem");
-    watched = new WatchedLab(directory.resolve("lab"), true);
+    watched = new MonitoredLab(directory.resolve("lab"), true);
   }
 
   @AfterAll
@@ -59,7 +59,7 @@ class NodeTlsIT {
     for (LabNode node : watched.lab.nodes()) {
       show(node, right);
     }
-    watched.watchAnew();
+    watched.restartMonitoring();
     watched.heal();
   }
 
@@ -91,7 +91,7 @@ class NodeTlsIT {
   @Test
   void doesNotLogInToServerWithoutTls() {
     watched.execute(watched.primary(), "alter system set ssl = off", "select pg_reload_conf()");
-    watched.watchAnew();
+    watched.restartMonitoring();
 
     watched.await(_ -> watched.view(watched.primary()).detail().contains("does not support SSL"));
     assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.STALE);
@@ -100,7 +100,7 @@ class NodeTlsIT {
   @Test
   void changedCaFileAppliesToNextConnection() throws Exception {
     trust(another);
-    watched.watchAnew();
+    watched.restartMonitoring();
     watched.await(_ -> watched.view(watched.standby()).detail().contains(UNTRUSTED));
 
     trust(authority);
@@ -112,13 +112,13 @@ class NodeTlsIT {
   private void doubted(String why) {
     watched.primary().replicationProxy().fault(LinkFault.CUT);
     watched.now();
-    watched.watchAnew();
+    watched.restartMonitoring();
 
     watched.await(_ -> watched.view(watched.primary()).detail().contains(UNTRUSTED));
     assertThat(watched.view(watched.primary()).detail()).contains(why);
     assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.STALE);
     watched.awaitDiagnosis(Kind.PRIMARY_SUSPECTED, watched.time.nanoTime());
-    assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD);
+    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
   }
 
   private void trust(CertificateAuthority one) throws IOException {
@@ -126,7 +126,7 @@ class NodeTlsIT {
   }
 
   private static void show(LabNode node, ServerCertificate shown) throws SQLException {
-    node.server().show(shown);
+    node.server().enableTls(shown);
   }
 
   private static long sessions(LabNode node, String which) {

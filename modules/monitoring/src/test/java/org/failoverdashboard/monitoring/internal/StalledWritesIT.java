@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.WedgedDisk;
+import org.failoverdashboard.lab.StalledDisk;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -31,11 +31,11 @@ class StalledWritesIT {
   private static final Duration EVERY = Duration.ofMillis(500);
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
-  private WatchedLab watched;
+  private MonitoredLab watched;
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    watched = new WatchedLab(directory, true, EVERY, LIMIT);
+    watched = new MonitoredLab(directory, true, EVERY, LIMIT);
   }
 
   @BeforeEach
@@ -57,7 +57,7 @@ class StalledWritesIT {
     System.out.println("standbys silent -> COMMITS_STALLED: " + known.toMillis() + " ms");
     watched.pause(Duration.ofSeconds(5));
 
-    assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
+    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
     assertThat(watched.view().diagnosis().evidence())
         .contains("waiting for 1 of orders-eu, orders-us, orders-ap");
     assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.PRIMARY);
@@ -75,14 +75,14 @@ class StalledWritesIT {
     assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.COMMITS_STALLED);
     assertThat(watched.view().diagnosis().evidence())
         .contains("synchronous standbys connected: none");
-    assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
+    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
   }
 
   @Test
   void hungDiskCausesWriteStall() {
     watched.await(_ -> sessionsOfProbe() == 1);
     long wedged = watched.now();
-    try (WedgedDisk _ = WedgedDisk.under(watched.primary(), watched.time)) {
+    try (StalledDisk _ = StalledDisk.under(watched.primary(), watched.time)) {
       Duration known = watched.awaitDiagnosis(Kind.WRITES_STALLED, wedged);
       System.out.println("disk wedged -> WRITES_STALLED: " + known.toMillis() + " ms");
       watched.pause(Duration.ofSeconds(4));
@@ -90,7 +90,7 @@ class StalledWritesIT {
       assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
       assertThat(watched.view().diagnosis().evidence()).contains("waiting for LWLock/WALWrite");
       assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.PRIMARY);
-      assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD, Kind.COMMITS_STALLED);
+      assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.COMMITS_STALLED);
       assertThat(sessionsOfProbe()).as("sessions of the write probe").isEqualTo(1);
     }
     watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
@@ -112,7 +112,7 @@ class StalledWritesIT {
     for (Path file : full) {
       Files.createSymbolicLink(file, Path.of("/dev/full"));
     }
-    watched.watchAnew();
+    watched.restartMonitoring();
     awaitEvidence("is out of disk space: No space left on device");
     assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
 

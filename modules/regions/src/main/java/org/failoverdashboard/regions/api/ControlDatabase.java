@@ -24,10 +24,10 @@ public interface ControlDatabase {
   Status status();
 
   /** Reports a successful write. A read is not enough, because the database may be read-only. */
-  void answered();
+  void reportAvailable();
 
   /** Reports that the database did not respond or rejected a write. */
-  void silent(String reason);
+  void reportUnavailable(String reason);
 
   /** Whether the schema migration has completed. */
   default boolean migrated() {

@@ -61,7 +61,7 @@ public record DeclaredCluster(
     fields.put("paused", paused);
     fields.put("tags", tags);
     if (patroni != null) {
-      fields.put("patroni", patroni.shown());
+      fields.put("patroni", patroni.displayAddress());
       if (patroni.password() != null) {
         fields.put("patroni_password", "(a new password)");
       }
@@ -76,6 +76,6 @@ public record DeclaredCluster(
   /** Returns a form with another policy or pause state. A null node list keeps the nodes. */
   ClusterForm form(PolicyForm otherPolicy, boolean otherPaused, @Nullable List<NodeForm> named) {
     return new ClusterForm(
-        name, otherPolicy, otherPaused, tags, patroni == null ? null : patroni.shown(), named);
+        name, otherPolicy, otherPaused, tags, patroni == null ? null : patroni.displayAddress(), named);
   }
 }

@@ -71,7 +71,7 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
   private static DeclaredNode merge(DeclaredCluster known, DeclaredNode declared) {
     Optional<DeclaredNode> old = known.node(declared.name());
     DeclaredNode node = declared.withPrimary(old.map(DeclaredNode::primary).orElse(false));
-    boolean keepsSecret = node.secret() instanceof Secret.Stored && old.isPresent();
+    boolean keepsSecret = node.secret() instanceof PasswordSource.Stored && old.isPresent();
     return keepsSecret ? node.withSecret(old.get().secret()) : node;
   }
 

@@ -28,7 +28,7 @@ public record DeclaredNode(
     boolean maintenance,
     String database,
     String user,
-    Secret secret) {
+    PasswordSource secret) {
 
   public HostPort address() {
     return new HostPort(host, port);
@@ -82,7 +82,7 @@ public record DeclaredNode(
         secret);
   }
 
-  public DeclaredNode withSecret(Secret other) {
+  public DeclaredNode withSecret(PasswordSource other) {
     return new DeclaredNode(
         name,
         region,
@@ -114,9 +114,9 @@ public record DeclaredNode(
     fields.put("database", database);
     fields.put("user", user);
     switch (secret) {
-      case Secret.Reference reference -> fields.put("password_reference", reference.text());
-      case Secret.Plain _ -> fields.put("password", "(a new password)");
-      case Secret.Stored _ -> fields.put("password_stored", true);
+      case PasswordSource.Reference reference -> fields.put("password_reference", reference.text());
+      case PasswordSource.Plain _ -> fields.put("password", "(a new password)");
+      case PasswordSource.Stored _ -> fields.put("password_stored", true);
     }
     return fields;
   }
@@ -137,8 +137,8 @@ public record DeclaredNode(
         database,
         user,
         null,
-        secret instanceof Secret.Reference reference ? reference.text() : null,
-        secret instanceof Secret.Reference ? null : true);
+        secret instanceof PasswordSource.Reference reference ? reference.text() : null,
+        secret instanceof PasswordSource.Reference ? null : true);
   }
 
   /** As it is written in documents. */

@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.domain.Discoverer.Found;
+import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a discovery request and converts the discovered servers to a cluster form. */
@@ -49,12 +49,12 @@ public final class DiscoveryForms {
    * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
    */
   public static DeclaredNode seed(DiscoveryForm form) {
-    Findings findings = new Findings("");
+    ViolationCollector violationCollector = new ViolationCollector("");
     DeclaredNode seed =
-        NodeCheck.read(
+        NodeValidator.read(
             node(form, "seed", "seed", null, form.host(), form.port(), null),
-            new Fields(findings, ""));
-    findings.throwIfAny();
+            new FieldValidator(violationCollector, ""));
+    violationCollector.throwIfAny();
     return seed;
   }
 
@@ -63,32 +63,32 @@ public final class DiscoveryForms {
    *     host:port
    */
   public static Map<String, HostPort> addresses(DiscoveryForm form) {
-    Findings findings = new Findings("");
+    ViolationCollector violationCollector = new ViolationCollector("");
     Map<String, HostPort> addresses = new HashMap<>();
     requireNonNullElse(form.addresses(), Map.<String, String>of())
         .forEach((name, text) -> {
-          HostPort address = NodeCheck.address(text);
+          HostPort address = NodeValidator.address(text);
           if (address == null) {
-            findings.add("addresses." + name, "must be host:port, such as db2.example.com:5432");
+            violationCollector.add("addresses." + name, "must be host:port, such as db2.example.com:5432");
           } else {
             addresses.put(name, address);
           }
         });
-    findings.throwIfAny();
+    violationCollector.throwIfAny();
     return addresses;
   }
 
   /**
    * @param seesStandbys whether the role has the privilege to see replication connections
    */
-  public static Discovered proposal(
-      DiscoveryForm form, Discoverer.Result found, boolean seesStandbys) {
+  public static DiscoveredCluster proposal(
+      DiscoveryForm form, TopologyWalker.Result found, boolean seesStandbys) {
     List<String> notes = new ArrayList<>(found.notes());
     String id = found.systemIdentifier();
     String made = "cluster-" + id.substring(Math.max(0, id.length() - 6));
     String name = requireNonNullElse(form.name(), made);
     Map<String, HostPort> addresses = addresses(form);
-    addresses.values().removeAll(found.servers().stream().map(Found::address).toList());
+    addresses.values().removeAll(found.servers().stream().map(DiscoveredServer::address).toList());
     others(addresses, found.keys(), "valid keys:")
         .ifPresent(said -> notes.add("addresses " + said));
     boolean complete = notes.isEmpty() && seesStandbys;
@@ -105,7 +105,7 @@ public final class DiscoveryForms {
         IntStream.range(0, names.size())
             .mapToObj(i -> node(form, names.get(i), found.servers().get(i), notes))
             .toList();
-    return new Discovered(new ClusterForm(name, null, null, null, nodes), complete, notes);
+    return new DiscoveredCluster(new ClusterForm(name, null, null, null, nodes), complete, notes);
   }
 
   /** Reports override keys that match nothing. They may refer to a server that was not found. */
@@ -123,9 +123,9 @@ public final class DiscoveryForms {
    * Names each node after its application name, its host or a number. Warns about shared
    * application names, because synchronous replication identifies standbys by them.
    */
-  private static List<String> names(String cluster, List<Found> servers, List<String> notes) {
+  private static List<String> names(String cluster, List<DiscoveredServer> servers, List<String> notes) {
     List<String> names = new ArrayList<>();
-    for (Found server : servers) {
+    for (DiscoveredServer server : servers) {
       String name =
           Stream.of(server.name(), hostName(server.address()))
               .map(DiscoveryForms::nodeName)
@@ -148,7 +148,7 @@ public final class DiscoveryForms {
   }
 
   /** Returns the first numbered name that is not in use as a node or application name. */
-  private static String numbered(String cluster, List<String> names, List<Found> servers) {
+  private static String numbered(String cluster, List<String> names, List<DiscoveredServer> servers) {
     return IntStream.rangeClosed(1, 2 * servers.size())
         .mapToObj(number -> cluster + "-" + number)
         .filter(one -> !names.contains(one))
@@ -162,7 +162,7 @@ public final class DiscoveryForms {
     return numeric || address.host().equals("localhost") ? "" : address.host().split("\\.", 2)[0];
   }
 
-  private static NodeForm node(DiscoveryForm form, String name, Found server, List<String> notes) {
+  private static NodeForm node(DiscoveryForm form, String name, DiscoveredServer server, List<String> notes) {
     String region = requireNonNullElse(form.regions(), Map.<String, String>of()).get(name);
     if (region == null && form.region() == null) {
       notes.add("Node " + name + " has no region yet. Set region, or add the node under regions.");

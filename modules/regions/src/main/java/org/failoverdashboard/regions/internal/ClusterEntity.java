@@ -22,7 +22,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
@@ -64,7 +64,7 @@ public class ClusterEntity {
   @AttributeOverride(name = "since", column = @Column(name = "paused_at"))
   @AttributeOverride(name = "reason", column = @Column(name = "paused_reason"))
   @AttributeOverride(name = "until", column = @Column(name = "paused_until"))
-  private @Nullable HandsOffColumns pausedBy;
+  private @Nullable SuspensionColumns pausedBy;
 
   /** Sorted. */
   @JdbcTypeCode(SqlTypes.ARRAY)
@@ -108,7 +108,7 @@ public class ClusterEntity {
    * @param seal encrypts a newly submitted password
    */
   void takePatroni(DeclaredCluster cluster, Function<String, byte[]> seal) {
-    String shown = cluster.patroni() == null ? null : cluster.patroni().shown();
+    String shown = cluster.patroni() == null ? null : cluster.patroni().displayAddress();
     String secret = cluster.patroniSecret();
     if (secret != null) {
       patroniPassword = seal.apply(secret);
@@ -126,8 +126,8 @@ public class ClusterEntity {
                 api, patroniPassword == null ? null : ByteBuffer.wrap(patroniPassword)));
   }
 
-  void pausedBy(HandsOff said) {
-    pausedBy = paused ? new HandsOffColumns(said) : null;
+  void pausedBy(Suspension said) {
+    pausedBy = paused ? new SuspensionColumns(said) : null;
   }
 
   /** Sets the initial primary. It has no effect after the row is inserted. */
@@ -164,7 +164,7 @@ public class ClusterEntity {
         term,
         primaryNode == null ? null : new NodeId(primaryNode),
         paused,
-        HandsOffColumns.read(pausedBy),
+        SuspensionColumns.read(pausedBy),
         tags,
         version);
   }

@@ -15,64 +15,64 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.text.Reasons;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 
 /** Converts inventory changes to history events. */
 @Dependent
 class InventoryEvents {
-  private final Ids ids;
+  private final IdGenerator idGenerator;
 
   @Inject
-  InventoryEvents(Ids ids) {
-    this.ids = ids;
+  InventoryEvents(IdGenerator idGenerator) {
+    this.idGenerator = idGenerator;
   }
 
   List<DomainEvent> of(
       InventoryEdit edit, List<InventoryChange> changes, Actor actor, Instant now) {
     List<InventoryChange> real =
         changes.stream().filter(change -> change.action() != Action.UNCHANGED).toList();
-    return (real.isEmpty() && isSaidAnew(edit) ? changes : real)
-        .stream().map(change -> event(change, told(edit, change, actor), actor, now)).toList();
+    return (real.isEmpty() && isSuspensionEdit(edit) ? changes : real)
+        .stream().map(change -> event(change, describe(edit, change, actor), actor, now)).toList();
   }
 
   /** A repeated pause or maintenance request updates the reason or expiry, so it is recorded. */
-  private static boolean isSaidAnew(InventoryEdit edit) {
+  private static boolean isSuspensionEdit(InventoryEdit edit) {
     return edit instanceof Pause || edit instanceof Maintenance;
   }
 
-  private record Told(String type, String reason) {}
+  private record EventDescription(String type, String reason) {}
 
   /** Pause and maintenance have their own event types and carry the user's reason. */
-  private static Told told(InventoryEdit edit, InventoryChange change, Actor actor) {
+  private static EventDescription describe(InventoryEdit edit, InventoryChange change, Actor actor) {
     if (edit instanceof Pause pause) {
       String type = pause.paused() ? "cluster.paused" : "cluster.resumed";
-      return new Told(type, Reasons.stripped(pause.reason()));
+      return new EventDescription(type, ReasonValidator.stripped(pause.reason()));
     }
     if (edit instanceof Maintenance maintenance) {
       String type = maintenance.on() ? "node.maintenance_began" : "node.maintenance_ended";
-      return new Told(type, Reasons.stripped(maintenance.reason()));
+      return new EventDescription(type, ReasonValidator.stripped(maintenance.reason()));
     }
     return edited(change, actor);
   }
 
-  private static Told edited(InventoryChange change, Actor actor) {
+  private static EventDescription edited(InventoryChange change, Actor actor) {
     String what = change.what().word();
     String action = change.action().word();
-    return new Told(
+    return new EventDescription(
         "inventory." + what + "_" + action,
         actor.name() + " " + action + " " + what + " " + change.name() + ".");
   }
 
-  private DomainEvent event(InventoryChange change, Told told, Actor actor, Instant now) {
+  private DomainEvent event(InventoryChange change, EventDescription eventDescription, Actor actor, Instant now) {
     return new DomainEvent(
-        ids.next(),
+        idGenerator.next(),
         stream(change),
-        told.type(),
+        eventDescription.type(),
         now,
         actor,
         null,
-        told.reason(),
+        eventDescription.reason(),
         Map.of(
             "name",
             change.name(),

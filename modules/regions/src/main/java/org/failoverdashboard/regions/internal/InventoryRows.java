@@ -10,30 +10,30 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
-import org.failoverdashboard.regions.domain.Draft;
-import org.failoverdashboard.regions.domain.KnownInventory;
-import org.failoverdashboard.regions.domain.Secret;
-import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.domain.InventoryDraft;
+import org.failoverdashboard.regions.domain.VersionedInventory;
+import org.failoverdashboard.regions.domain.PasswordSource;
+import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 
 /** All rows of the inventory, read and changed in one transaction. */
 final class InventoryRows {
   private final EntityManager entities;
-  private final Sealer sealer;
-  private final Ids ids;
+  private final SecretCipher secretCipher;
+  private final IdGenerator idGenerator;
   private final List<RegionEntity> regions;
   private final List<ClusterEntity> clusters;
 
   /** Loads all rows. */
-  InventoryRows(EntityManager entities, Sealer sealer, Ids ids) {
+  InventoryRows(EntityManager entities, SecretCipher secretCipher, IdGenerator idGenerator) {
     this.entities = entities;
-    this.sealer = sealer;
-    this.ids = ids;
+    this.secretCipher = secretCipher;
+    this.idGenerator = idGenerator;
     this.regions =
         entities
             .createQuery("select r from RegionEntity r order by r.code", RegionEntity.class)
@@ -69,8 +69,8 @@ final class InventoryRows {
         patroni());
   }
 
-  KnownInventory toKnown() {
-    return new KnownInventory(
+  VersionedInventory toKnown() {
+    return new VersionedInventory(
         toSnapshot().declared(),
         regions.stream().collect(toMap(RegionEntity::code, RegionEntity::version)),
         clusters.stream().collect(toMap(ClusterEntity::name, ClusterEntity::version)));
@@ -84,8 +84,8 @@ final class InventoryRows {
     return patroni;
   }
 
-  private Map<NodeId, StoredAccess> access() {
-    Map<NodeId, StoredAccess> access = new HashMap<>();
+  private Map<NodeId, StoredNodeCredentials> access() {
+    Map<NodeId, StoredNodeCredentials> access = new HashMap<>();
     for (ClusterEntity cluster : clusters) {
       cluster.nodes().forEach(node -> access.put(new NodeId(node.id()), node.toAccess()));
     }
@@ -93,7 +93,7 @@ final class InventoryRows {
   }
 
   /** Applies a draft. Regions are created first and deleted last, because nodes reference them. */
-  void write(Draft draft) {
+  void write(InventoryDraft draft) {
     draft.after().regions().forEach(this::write);
     for (DeclaredCluster cluster : draft.after().clusters()) {
       Optional<DeclaredCluster> before = draft.before().cluster(cluster.name());
@@ -122,7 +122,7 @@ final class InventoryRows {
   }
 
   private void create(DeclaredCluster cluster) {
-    ClusterEntity row = new ClusterEntity(ids.next(), cluster);
+    ClusterEntity row = new ClusterEntity(idGenerator.next(), cluster);
     takePatroni(row, cluster);
     for (DeclaredNode node : cluster.nodes()) {
       NodeEntity added = add(row, node);
@@ -152,11 +152,11 @@ final class InventoryRows {
   }
 
   private void takePatroni(ClusterEntity row, DeclaredCluster cluster) {
-    row.takePatroni(cluster, secret -> sealer.seal(row.id(), secret));
+    row.takePatroni(cluster, secret -> secretCipher.encrypt(row.id(), secret));
   }
 
   private NodeEntity add(ClusterEntity cluster, DeclaredNode node) {
-    NodeEntity row = new NodeEntity(ids.next(), cluster, node.name());
+    NodeEntity row = new NodeEntity(idGenerator.next(), cluster, node.name());
     take(row, node);
     cluster.nodes().add(row);
     return row;
@@ -165,9 +165,9 @@ final class InventoryRows {
   private void take(NodeEntity row, DeclaredNode node) {
     row.take(node);
     switch (node.secret()) {
-      case Secret.Reference(String text) -> row.takeReference(text);
-      case Secret.Plain(String password) -> row.takeEncrypted(sealer.seal(row.id(), password));
-      case Secret.Stored() -> {}
+      case PasswordSource.Reference(String text) -> row.takeReference(text);
+      case PasswordSource.Plain(String password) -> row.takeEncrypted(secretCipher.encrypt(row.id(), password));
+      case PasswordSource.Stored() -> {}
     }
   }
 }

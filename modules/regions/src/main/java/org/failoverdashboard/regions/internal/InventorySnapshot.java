@@ -14,8 +14,8 @@ import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredInventory;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
-import org.failoverdashboard.regions.domain.Secret;
-import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.domain.PasswordSource;
+import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record InventorySnapshot(
     List<Region> regions,
     List<Cluster> clusters,
-    Map<NodeId, StoredAccess> access,
+    Map<NodeId, StoredNodeCredentials> access,
     Map<ClusterId, StoredPatroni> patroni) {
 
   static final InventorySnapshot EMPTY =
@@ -87,7 +87,7 @@ record InventorySnapshot(
   }
 
   private static Cluster newest(Cluster read, @Nullable Cluster old) {
-    return old != null && old.term() > read.term() ? read.in(old.term(), old.primary()) : read;
+    return old != null && old.term() > read.term() ? read.withTerm(old.term(), old.primary()) : read;
   }
 
   InventorySnapshot published(ClusterId id, long term, NodeId primary) {
@@ -101,7 +101,7 @@ record InventorySnapshot(
   }
 
   private static Cluster later(Cluster known, long term, NodeId primary) {
-    return term < known.term() ? known : known.in(term, primary);
+    return term < known.term() ? known : known.withTerm(term, primary);
   }
 
   /** Converts the snapshot to its declared form. */
@@ -124,8 +124,8 @@ record InventorySnapshot(
             .toList());
   }
 
-  private static DeclaredNode declared(Node node, boolean primary, Map<NodeId, StoredAccess> all) {
-    StoredAccess access = all.get(node.id());
+  private static DeclaredNode declared(Node node, boolean primary, Map<NodeId, StoredNodeCredentials> all) {
+    StoredNodeCredentials access = all.get(node.id());
     if (access == null) {
       throw new IllegalStateException(
           "node " + node.name() + " was loaded without its credentials");
@@ -146,7 +146,7 @@ record InventorySnapshot(
         access.database(),
         access.user(),
         access.reference() == null
-            ? new Secret.Stored()
-            : new Secret.Reference(access.reference()));
+            ? new PasswordSource.Stored()
+            : new PasswordSource.Reference(access.reference()));
   }
 }

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
@@ -17,19 +17,19 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.text.Reasons;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
-import org.failoverdashboard.regions.domain.Draft;
-import org.failoverdashboard.regions.domain.Drafter;
-import org.failoverdashboard.regions.domain.HandsOffEnds;
-import org.failoverdashboard.regions.domain.Secret;
+import org.failoverdashboard.regions.domain.InventoryDraft;
+import org.failoverdashboard.regions.domain.InventoryEditPlanner;
+import org.failoverdashboard.regions.domain.SuspensionExpiry;
+import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +61,10 @@ public class InventoryStore implements MemoryInventory.Source {
   private EntityManager entities;
 
   @Inject private NodePasswords passwords;
-  @Inject private Sealer sealer;
+  @Inject private SecretCipher secretCipher;
   @Inject private InventoryEvents happened;
   @Inject private EventStore events;
-  @Inject private Ids ids;
+  @Inject private IdGenerator idGenerator;
   @Inject private Time time;
 
   @Override
@@ -94,7 +94,7 @@ public class InventoryStore implements MemoryInventory.Source {
 
   /** Restores the original details if the lost change was itself a pause. */
   private void pauseAgain(Cluster known) {
-    HandsOff said = known.pausedBy();
+    Suspension said = known.pausedBy();
     if (known.paused() && said != null) {
       write(new Pause(known.name(), true, said.reason(), said.until()), said.by());
     } else {
@@ -103,14 +103,14 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   @Transactional
-  Draft draft(InventoryEdit edit) {
+  InventoryDraft draft(InventoryEdit edit) {
     InventoryRows rows = rows();
-    return settled(Drafter.draft(edit, rows.toKnown()), rows);
+    return settled(InventoryEditPlanner.draft(edit, rows.toKnown()), rows);
   }
 
   /** Ends all expired pauses and maintenance periods and returns the edits. */
   @Transactional
-  List<InventoryEdit> endHandsOff(Actor actor) {
+  List<InventoryEdit> endExpiredSuspensions(Actor actor) {
     lock();
     // Uses the database clock, so that one instance's wrong clock cannot resume failover
     // early.
@@ -120,7 +120,7 @@ public class InventoryStore implements MemoryInventory.Source {
                 .createNativeQuery("select cast(extract(epoch from now()) * 1000 as bigint)")
                 .getSingleResult();
     List<InventoryEdit> ends =
-        HandsOffEnds.of(rows().toSnapshot().clusters(), Instant.ofEpochMilli(now.longValue()));
+        SuspensionExpiry.of(rows().toSnapshot().clusters(), Instant.ofEpochMilli(now.longValue()));
     ends.forEach(end -> write(end, actor));
     return ends;
   }
@@ -133,67 +133,67 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   @Transactional
-  Draft write(InventoryEdit edit, Actor actor) {
+  InventoryDraft write(InventoryEdit edit, Actor actor) {
     lock();
     InventoryRows rows = rows();
-    Draft draft = settled(Drafter.draft(edit, rows.toKnown()), rows);
+    InventoryDraft draft = settled(InventoryEditPlanner.draft(edit, rows.toKnown()), rows);
     rows.write(draft);
-    if (edit instanceof Import(_, _, DeclaredBeside more) && more != null) {
+    if (edit instanceof Import(_, _, ImportSection more) && more != null) {
       entities.unwrap(Session.class).doWork(connection -> more.write(connection, actor));
     }
-    if (draft.changesAnything() || keepsHandsOff(edit)) {
+    if (draft.changesAnything() || startsSuspension(edit)) {
       // Uses the database's precision, so that the events match the rows.
       Instant now = time.now().truncatedTo(ChronoUnit.MICROS);
-      keepHandsOff(edit, rows, actor, now);
-      tell(happened.of(edit, draft.changes(), actor, now));
+      storeSuspension(edit, rows, actor, now);
+      appendEvents(happened.of(edit, draft.changes(), actor, now));
     }
     return draft;
   }
 
   /** Also true for a repeated request, which may change the reason or expiry. */
-  private static boolean keepsHandsOff(InventoryEdit edit) {
+  private static boolean startsSuspension(InventoryEdit edit) {
     return (edit instanceof Pause pause && pause.paused())
         || (edit instanceof Maintenance maintenance && maintenance.on());
   }
 
   /** Appends under the edit lock, so that events are in commit order. */
-  private void tell(List<DomainEvent> told) {
+  private void appendEvents(List<DomainEvent> told) {
     entities.flush();
     entities.unwrap(Session.class).doWork(connection -> events.append(connection, told));
   }
 
   /** Stores who requested a pause or maintenance, or clears that when it ends. */
-  private void keepHandsOff(InventoryEdit edit, InventoryRows rows, Actor actor, Instant now) {
+  private void storeSuspension(InventoryEdit edit, InventoryRows rows, Actor actor, Instant now) {
     if (edit instanceof Pause pause) {
       rows.cluster(pause.cluster())
-          .ifPresent(row -> row.pausedBy(said(actor, now, pause.reason(), pause.until())));
+          .ifPresent(row -> row.pausedBy(suspension(actor, now, pause.reason(), pause.until())));
     }
     if (edit instanceof Maintenance maintenance) {
       rows.node(maintenance.cluster(), maintenance.node())
           .ifPresent(
-              row -> row.maintainedBy(said(actor, now, maintenance.reason(), maintenance.until())));
+              row -> row.maintainedBy(suspension(actor, now, maintenance.reason(), maintenance.until())));
     }
   }
 
-  private static HandsOff said(
+  private static Suspension suspension(
       Actor actor, Instant now, @Nullable String reason, @Nullable Instant until) {
-    return new HandsOff(actor, now, Reasons.required(reason), until);
+    return new Suspension(actor, now, ReasonValidator.required(reason), until);
   }
 
   private InventoryRows rows() {
-    return new InventoryRows(entities, sealer, ids);
+    return new InventoryRows(entities, secretCipher, idGenerator);
   }
 
   /** Treats a resubmitted, identical password as unchanged. */
-  private Draft settled(Draft draft, InventoryRows rows) {
-    return draft.settled(cluster ->
+  private InventoryDraft settled(InventoryDraft draft, InventoryRows rows) {
+    return draft.mapClusters(cluster ->
         patroniSettled(cluster, rows)
             .withNodes(
                 cluster.nodes().stream()
                     .map(node ->
-                        node.secret() instanceof Secret.Plain(String password)
+                        node.secret() instanceof PasswordSource.Plain(String password)
                                 && isStored(rows, cluster, node, password)
-                            ? node.withSecret(new Secret.Stored())
+                            ? node.withSecret(new PasswordSource.Stored())
                             : node)
                     .toList()));
   }

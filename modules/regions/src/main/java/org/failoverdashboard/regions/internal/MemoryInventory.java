@@ -15,7 +15,7 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.network.ServerTls;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
-import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +82,7 @@ final class MemoryInventory implements Inventory {
 
   @Override
   public Credentials credentials(NodeId node) {
-    StoredAccess access = snapshot.access().get(node);
+    StoredNodeCredentials access = snapshot.access().get(node);
     if (access == null) {
       throw new MissingSecretException("the inventory has no node " + node);
     }
@@ -111,9 +111,9 @@ final class MemoryInventory implements Inventory {
       try {
         readIfAnother();
       } catch (RuntimeException unreadable) {
-        String reason = "The control database is unavailable: " + Causes.rootMessage(unreadable);
+        String reason = "The control database is unavailable: " + ExceptionCauses.rootMessage(unreadable);
         LOG.log(System.Logger.Level.DEBUG, reason, unreadable);
-        database.silent(reason);
+        database.reportUnavailable(reason);
       }
     }
   }

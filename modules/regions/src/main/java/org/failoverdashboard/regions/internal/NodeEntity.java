@@ -12,13 +12,13 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.Table;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.domain.DeclaredNode;
-import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.jspecify.annotations.Nullable;
 
 /** The JPA entity for a node. It is modified only through its cluster. */
@@ -58,7 +58,7 @@ public class NodeEntity {
   @AttributeOverride(name = "since", column = @Column(name = "maintenance_at"))
   @AttributeOverride(name = "reason", column = @Column(name = "maintenance_reason"))
   @AttributeOverride(name = "until", column = @Column(name = "maintenance_until"))
-  private @Nullable HandsOffColumns maintainedBy;
+  private @Nullable SuspensionColumns maintainedBy;
 
   @Column(name = "db_user")
   private String user = "";
@@ -95,8 +95,8 @@ public class NodeEntity {
     database = declared.database();
   }
 
-  void maintainedBy(HandsOff said) {
-    maintainedBy = maintenance ? new HandsOffColumns(said) : null;
+  void maintainedBy(Suspension said) {
+    maintainedBy = maintenance ? new SuspensionColumns(said) : null;
   }
 
   void takeReference(String reference) {
@@ -129,10 +129,10 @@ public class NodeEntity {
         promotion,
         priority,
         maintenance,
-        HandsOffColumns.read(maintainedBy));
+        SuspensionColumns.read(maintainedBy));
   }
 
-  StoredAccess toAccess() {
-    return new StoredAccess(user, database, passwordReference, passwordEncrypted);
+  StoredNodeCredentials toAccess() {
+    return new StoredNodeCredentials(user, database, passwordReference, passwordEncrypted);
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.failoverdashboard.regions.api.OneInstance;
-import org.failoverdashboard.regions.api.edits.QueryCounts;
+import org.failoverdashboard.regions.api.SingletonBean;
+import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -20,8 +20,8 @@ import org.failoverdashboard.regions.api.time.Time;
  * Redis, or by expiry if Redis is unavailable. One caller refreshes an expired entry while the
  * others get the stale value, so that waiting callers cannot exhaust the server's threads.
  */
-@OneInstance
-final class QueryCache implements QueryCounts {
+@SingletonBean
+final class QueryCache implements QueryCacheStats {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(5);
   private static final int MOST = 64;
 
@@ -58,7 +58,7 @@ final class QueryCache implements QueryCounts {
 
   /** Returns the cached result or loads it. Concurrent callers share the initial load. */
   @SuppressWarnings("unchecked") // a key only ever maps to a result of its type
-  <T extends Object> T answer(Query<T> query, Supplier<T> read) {
+  <T extends Object> T get(Query<T> query, Supplier<T> read) {
     Key key = new Key(query, generation.get());
     Answer answer = answers.get(key, _ -> read(read));
     boolean old = time.nanoTime() - answer.readNanos() >= TIME_TO_LIVE.toNanos();
@@ -85,7 +85,7 @@ final class QueryCache implements QueryCounts {
   }
 
   /** Invalidates all entries, including those that are being loaded. */
-  void forget() {
+  void invalidate() {
     generation.incrementAndGet();
     answers.invalidateAll();
   }

@@ -13,13 +13,13 @@ import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.network.ServerTls;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
-import org.failoverdashboard.regions.internal.secrets.SecretKeys;
+import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
 
 /** Produces the CDI beans for the inventory, clock, id generator and secret cipher. */
 @ApplicationScoped
@@ -32,16 +32,16 @@ class RegionsBeans {
 
   @Produces
   @Singleton
-  Ids ids(Time time) {
+  IdGenerator ids(Time time) {
     return new UuidV7(time, new SecureRandom());
   }
 
   @Produces
   @Singleton
-  Sealer sealing(
+  SecretCipher cipher(
       @ConfigProperty(name = "failover.secret.key") Optional<String> key,
       @ConfigProperty(name = "failover.secret.key.previous") Optional<String> previous) {
-    return new SecretKeys(key, previous, new SecureRandom());
+    return new RotatingSecretCipher(key, previous, new SecureRandom());
   }
 
   @Produces
@@ -62,7 +62,7 @@ class RegionsBeans {
   }
 
   void changed(@Observes InventoryChanged changed, QueryCache cache) {
-    cache.forget();
+    cache.invalidate();
   }
 
   void ready(@Observes ControlDatabaseReady ready, Inventory inventory) {

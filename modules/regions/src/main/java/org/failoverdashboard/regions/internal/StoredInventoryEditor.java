@@ -14,21 +14,21 @@ import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
-import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
-import org.failoverdashboard.regions.domain.Draft;
+import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.internal.QueryCache.Query;
-import org.failoverdashboard.regions.internal.servers.ServerCheck;
+import org.failoverdashboard.regions.internal.servers.NodeConnectionValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,51 +38,51 @@ import org.jspecify.annotations.Nullable;
 public class StoredInventoryEditor implements InventoryEditor {
   private static final String INTEGRITY_VIOLATION = "23";
   private static final Query<InventoryForm> EXPORT = new Query<>("export");
-  private static final Query<List<Stored<RegionForm>>> REGIONS = new Query<>("regions");
-  private static final Query<List<Stored<ClusterForm>>> CLUSTERS = new Query<>("clusters");
+  private static final Query<List<VersionedForm<RegionForm>>> REGIONS = new Query<>("regions");
+  private static final Query<List<VersionedForm<ClusterForm>>> CLUSTERS = new Query<>("clusters");
 
   private static final System.Logger LOG = System.getLogger(StoredInventoryEditor.class.getName());
 
   @Inject QueryCache cache;
-  @Inject Event<PauseOrdered> pausing;
+  @Inject Event<PauseRequested> pausing;
   @Inject ControlDatabase database;
   @Inject InventoryStore store;
-  @Inject private ServerCheck servers;
+  @Inject private NodeConnectionValidator servers;
   @Inject Inventory inventory;
 
   @Override
   public InventoryForm export() {
-    return cache.answer(EXPORT, () -> asking(store::read).declared().toForm());
+    return cache.get(EXPORT, () -> withDatabase(store::read).declared().toForm());
   }
 
   @Override
-  public List<Stored<RegionForm>> regions() {
-    return cache.answer(
+  public List<VersionedForm<RegionForm>> regions() {
+    return cache.get(
         REGIONS,
         () ->
-            asking(store::read).regions().stream()
-                .map(region -> new Stored<>(DeclaredRegion.of(region).toForm(), region.version()))
+            withDatabase(store::read).regions().stream()
+                .map(region -> new VersionedForm<>(DeclaredRegion.of(region).toForm(), region.version()))
                 .toList());
   }
 
   @Override
-  public List<Stored<ClusterForm>> clusters() {
-    return cache.answer(CLUSTERS, this::readClusters);
+  public List<VersionedForm<ClusterForm>> clusters() {
+    return cache.get(CLUSTERS, this::readClusters);
   }
 
-  private List<Stored<ClusterForm>> readClusters() {
-    InventorySnapshot stored = asking(store::read);
+  private List<VersionedForm<ClusterForm>> readClusters() {
+    InventorySnapshot stored = withDatabase(store::read);
     return stored.clusters().stream()
-        .map(cluster -> new Stored<>(stored.declared(cluster).toForm(), cluster.version()))
+        .map(cluster -> new VersionedForm<>(stored.declared(cluster).toForm(), cluster.version()))
         .toList();
   }
 
   @Override
   public List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor) {
-    Draft planned = asking(() -> store.draft(edit));
+    InventoryDraft planned = withDatabase(() -> store.draft(edit));
     servers.refuseForbidden(planned);
     List<InventoryChange> beside =
-        edit instanceof Import(_, _, DeclaredBeside more) && more != null
+        edit instanceof Import(_, _, ImportSection more) && more != null
             ? more.changes()
             : List.of();
     if (options.checkServers()) {
@@ -94,10 +94,10 @@ public class StoredInventoryEditor implements InventoryEditor {
       return joined(planned.changes(), beside);
     }
     if (edit instanceof Pause pause) {
-      tell(pause);
+      notifyListeners(pause);
     }
-    Draft written = asking(() -> store.write(edit, actor));
-    cache.forget();
+    InventoryDraft written = withDatabase(() -> store.write(edit, actor));
+    cache.invalidate();
     inventory.refresh();
     return joined(written.changes(), beside);
   }
@@ -107,10 +107,10 @@ public class StoredInventoryEditor implements InventoryEditor {
     return Stream.concat(inventory.stream(), beside.stream()).toList();
   }
 
-  private void tell(Pause pause) {
+  private void notifyListeners(Pause pause) {
     inventory
         .cluster(pause.cluster())
-        .ifPresent(cluster -> pausing.fire(new PauseOrdered(cluster, pause.paused())));
+        .ifPresent(cluster -> pausing.fire(new PauseRequested(cluster, pause.paused())));
   }
 
   /**
@@ -118,27 +118,27 @@ public class StoredInventoryEditor implements InventoryEditor {
    * what this call ended, because a pause may have been renewed and a slow listener must not delay
    * other clusters.
    */
-  void endHandsOff() {
-    List<InventoryEdit> ended = asking(() -> store.endHandsOff(Actor.rule("time-is-over")));
-    cache.forget();
+  void endExpiredSuspensions() {
+    List<InventoryEdit> ended = withDatabase(() -> store.endExpiredSuspensions(Actor.rule("time-is-over")));
+    cache.invalidate();
     inventory.refresh();
     for (InventoryEdit end : ended) {
       if (end instanceof Pause pause) {
-        tellOfEnd(pause);
+        notifyOfExpiry(pause);
       }
     }
   }
 
   /** Logs a failure, because there is no user to report it to. Readiness also shows it. */
-  private void tellOfEnd(Pause pause) {
+  private void notifyOfExpiry(Pause pause) {
     try {
-      tell(pause);
+      notifyListeners(pause);
     } catch (InventoryConflictException refused) {
       LOG.log(System.Logger.Level.WARNING, "{0}", refused.getMessage());
     }
   }
 
-  private <T> T asking(Supplier<T> question) {
+  private <T> T withDatabase(Supplier<T> question) {
     database.requireMigrated();
     try {
       return question.get();
@@ -163,15 +163,15 @@ public class StoredInventoryEditor implements InventoryEditor {
     }
     if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_VIOLATION)) {
       return new InventoryConflictException(
-          "", "the change conflicts with stored data: " + Causes.rootMessage(failure));
+          "", "the change conflicts with stored data: " + ExceptionCauses.rootMessage(failure));
     }
     return new ControlDatabaseException(
-        "The control database is unavailable: " + Causes.rootMessage(failure), failure);
+        "The control database is unavailable: " + ExceptionCauses.rootMessage(failure), failure);
   }
 
   private static <T extends Throwable> Optional<T> find(Throwable failure, Class<T> wanted) {
     @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < Causes.DEEPEST; depth++) {
+    for (int depth = 0; cause != null && depth < ExceptionCauses.DEEPEST; depth++) {
       if (wanted.isInstance(cause)) {
         return Optional.of(wanted.cast(cause));
       }

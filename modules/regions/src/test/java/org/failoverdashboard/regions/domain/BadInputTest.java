@@ -105,6 +105,6 @@ class BadInputTest {
 
   private static void importing(String yaml) throws JsonProcessingException {
     InventoryForm form = YAML.readValue(yaml, InventoryForm.class);
-    Drafter.draft(new InventoryEdit.Import(form, false), Inventories.empty());
+    InventoryEditPlanner.draft(new InventoryEdit.Import(form, false), Inventories.empty());
   }
 }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class Inventories {
   private Inventories() {}
 
-  static KnownInventory empty() {
-    return new KnownInventory(new DeclaredInventory(List.of(), List.of()), Map.of(), Map.of());
+  static VersionedInventory empty() {
+    return new VersionedInventory(new DeclaredInventory(List.of(), List.of()), Map.of(), Map.of());
   }
 
-  static KnownInventory orders() {
+  static VersionedInventory orders() {
     DeclaredInventory inventory =
-        Drafter.draft(new InventoryEdit.Import(ordersForm(), false), empty()).after();
-    return new KnownInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
+        InventoryEditPlanner.draft(new InventoryEdit.Import(ordersForm(), false), empty()).after();
+    return new VersionedInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
   }
 
   static InventoryForm ordersForm() {

@@ -21,16 +21,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TagsTest {
   private static final List<String> SORTED = List.of("production", "team:payments", "tier-1");
 
-  private final KnownInventory known = tagged(List.of("tier-1", "production", "team:payments"));
+  private final VersionedInventory known = tagged(List.of("tier-1", "production", "team:payments"));
 
-  private static KnownInventory tagged(List<String> tags) {
+  private static VersionedInventory tagged(List<String> tags) {
     InventoryForm orders = Inventories.ordersForm();
     DeclaredInventory inventory =
-        Drafter.draft(new InventoryEdit.Import(orders, false), Inventories.empty()).after();
-    KnownInventory untagged =
-        new KnownInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
-    DeclaredInventory after = Drafter.draft(importing(tags), untagged).after();
-    return new KnownInventory(after, untagged.regionVersions(), untagged.clusterVersions());
+        InventoryEditPlanner.draft(new InventoryEdit.Import(orders, false), Inventories.empty()).after();
+    VersionedInventory untagged =
+        new VersionedInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
+    DeclaredInventory after = InventoryEditPlanner.draft(importing(tags), untagged).after();
+    return new VersionedInventory(after, untagged.regionVersions(), untagged.clusterVersions());
   }
 
   private static InventoryEdit importing(List<String> tags) {
@@ -42,7 +42,7 @@ class TagsTest {
   }
 
   private DeclaredCluster orders(InventoryEdit edit) {
-    return Drafter.draft(edit, known).after().cluster("orders").orElseThrow();
+    return InventoryEditPlanner.draft(edit, known).after().cluster("orders").orElseThrow();
   }
 
   @Test
@@ -53,13 +53,13 @@ class TagsTest {
 
   @Test
   void inAnotherOrderAreTheSame() {
-    assertThat(Drafter.draft(importing(SORTED.reversed()), known).changesAnything()).isFalse();
+    assertThat(InventoryEditPlanner.draft(importing(SORTED.reversed()), known).changesAnything()).isFalse();
   }
 
   @Test
   void areExportedAndImportedAgain() {
     InventoryForm exported = known.inventory().toForm();
-    assertThat(Drafter.draft(new InventoryEdit.Import(exported, true), Inventories.empty()).after())
+    assertThat(InventoryEditPlanner.draft(new InventoryEdit.Import(exported, true), Inventories.empty()).after())
         .isEqualTo(known.inventory());
   }
 
@@ -67,7 +67,7 @@ class TagsTest {
   void areNoneWhereADocumentHasNone() {
     InventoryEdit untagged = new InventoryEdit.Import(Inventories.ordersForm(), false);
     assertThat(orders(untagged).tags()).isEmpty();
-    assertThat(Drafter.draft(untagged, known).changes())
+    assertThat(InventoryEditPlanner.draft(untagged, known).changes())
         .contains(
             new InventoryChange(
                 InventoryChange.What.REGION,

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class TimingProfileTest {
   private static Policy read(PolicyForm form, DeclaredInventory stored) {
     var document = new InventoryForm(null, List.of(new ClusterForm("new", form, null, null, null)));
-    return DocumentCheck.read(document, stored, new Findings("")).clusters().getFirst().policy();
+    return InventoryDocumentValidator.read(document, stored, new ViolationCollector("")).clusters().getFirst().policy();
   }
 
   private static Policy ofNewCluster(PolicyForm form) {
@@ -50,8 +50,8 @@ class TimingProfileTest {
   void documentWithoutProfileKeepsTheStoredOne() {
     var cluster = new ClusterForm("new", PolicyForm.of(Policy.FASTEST), null, null, null);
     DeclaredInventory stored =
-        DocumentCheck.read(
-            new InventoryForm(null, List.of(cluster)), orders().inventory(), new Findings(""));
+        InventoryDocumentValidator.read(
+            new InventoryForm(null, List.of(cluster)), orders().inventory(), new ViolationCollector(""));
     assertThat(read(PolicyForm.EMPTY, stored)).isEqualTo(Policy.FASTEST);
   }
 

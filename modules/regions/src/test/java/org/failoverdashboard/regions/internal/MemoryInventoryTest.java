@@ -23,8 +23,8 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.SecretFiles;
-import org.failoverdashboard.regions.internal.secrets.SecretKeys;
-import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
+import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +46,7 @@ class MemoryInventoryTest {
           database,
           new Stored(),
           new NodePasswords(
-              new SecretKeys(Optional.empty(), Optional.empty(), new SecureRandom()),
+              new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom()),
               Map.of("PW", "secret")::get,
               new SecretFiles(Optional.empty())),
           ServerTls.WHERE_OFFERED,
@@ -67,7 +67,7 @@ class MemoryInventoryTest {
         List.of(),
         List.of(
             new Cluster(ORDERS, "orders", Policy.DEFAULT, List.of(node), term, primary, false, 1)),
-        Map.of(N1, new StoredAccess("observer", "postgres", "env:PW", null)),
+        Map.of(N1, new StoredNodeCredentials("observer", "postgres", "env:PW", null)),
         Map.of());
   }
 
@@ -257,12 +257,12 @@ class MemoryInventoryTest {
     }
 
     @Override
-    public void answered() {
+    public void reportAvailable() {
       silence = null;
     }
 
     @Override
-    public void silent(String reason) {
+    public void reportUnavailable(String reason) {
       silence = reason;
     }
   }

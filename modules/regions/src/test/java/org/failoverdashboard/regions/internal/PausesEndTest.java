@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -32,7 +32,7 @@ class PausesEndTest {
     editor.store =
         new InventoryStore() {
           @Override
-          List<InventoryEdit> endHandsOff(Actor actor) {
+          List<InventoryEdit> endExpiredSuspensions(Actor actor) {
             log.add("ended");
             return List.of(
                 new InventoryEdit.Pause("silent", false, "it is over"),
@@ -49,14 +49,14 @@ class PausesEndTest {
                 method.getName().equals("cluster")
                     ? Optional.of(cluster((String) given[0]))
                     : null);
-    editor.pausing = fake(Event.class, (_, _, given) -> told((PauseOrdered) given[0]));
+    editor.pausing = fake(Event.class, (_, _, given) -> told((PauseRequested) given[0]));
 
-    editor.endHandsOff();
+    editor.endExpiredSuspensions();
 
     assertThat(log).containsExactly("ended", "silent paused=false", "other paused=false");
   }
 
-  private Object told(PauseOrdered ordered) {
+  private Object told(PauseRequested ordered) {
     log.add(ordered.cluster().name() + " paused=" + ordered.paused());
     if (ordered.cluster().name().equals("silent")) {
       throw new InventoryConflictException("", "nobody answers");

@@ -39,7 +39,7 @@ class QueryCacheTest {
     time.pass(QueryCache.TIME_TO_LIVE);
 
     String renewed =
-        cache.answer(
+        cache.get(
             REGIONS,
             () -> {
               assertThat(ask()).isEqualTo("read 1");
@@ -67,7 +67,7 @@ class QueryCacheTest {
   void whoAsksAfterAWriteReadsWhatWasWritten() {
     ask();
 
-    cache.forget();
+    cache.invalidate();
 
     assertThat(ask()).isEqualTo("read 2");
   }
@@ -78,7 +78,7 @@ class QueryCacheTest {
     CountDownLatch written = new CountDownLatch(1);
     CompletableFuture<String> early =
         CompletableFuture.supplyAsync(() ->
-            cache.answer(
+            cache.get(
                 REGIONS,
                 () -> {
                   reading.countDown();
@@ -87,7 +87,7 @@ class QueryCacheTest {
                 }));
     reading.await();
 
-    cache.forget();
+    cache.invalidate();
     assertThat(ask()).isEqualTo("read 1");
     written.countDown();
 
@@ -105,14 +105,14 @@ class QueryCacheTest {
   @Test
   void holdsOnlySoManyAnswers() {
     for (int i = 0; i < 1_000; i++) {
-      cache.answer(new Query<String>("query " + i), () -> "answer");
+      cache.get(new Query<String>("query " + i), () -> "answer");
     }
 
     assertThat(cache.entries()).isLessThanOrEqualTo(64);
   }
 
   private String fail() {
-    return cache.answer(
+    return cache.get(
         REGIONS,
         () -> {
           throw new IllegalStateException("gone");
@@ -120,7 +120,7 @@ class QueryCacheTest {
   }
 
   private String ask() {
-    return cache.answer(REGIONS, () -> "read " + ++reads);
+    return cache.get(REGIONS, () -> "read " + ++reads);
   }
 
   private static void await(CountDownLatch latch) {

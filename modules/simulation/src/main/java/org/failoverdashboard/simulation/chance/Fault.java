@@ -4,169 +4,169 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.simulation.records.RecordsServer;
-import org.failoverdashboard.simulation.records.RecordsServer.Phase;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase.Phase;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
-import org.failoverdashboard.simulation.world.Machine;
-import org.failoverdashboard.simulation.world.World;
+import org.failoverdashboard.simulation.world.InstanceHost;
+import org.failoverdashboard.simulation.world.SimulationRun;
 
 /** The temporary faults that a simulation run can inject. */
 enum Fault {
-  KILL((world, about) -> {
-    world.fault(about.node(), "killed:", () -> world.server(about.node()).kill());
-    return () -> world.server(about.node()).start(about.recovery());
+  KILL((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "killed:", () -> simulationRun.server(about.node()).kill());
+    return () -> simulationRun.server(about.node()).start(about.recovery());
   }),
 
-  RESTART((world, about) -> {
-    world.fault(about.node(), "shut down:", () -> world.server(about.node()).shutDown());
-    return () -> world.server(about.node()).start(about.recovery());
+  RESTART((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "shut down:", () -> simulationRun.server(about.node()).shutDown());
+    return () -> simulationRun.server(about.node()).start(about.recovery());
   }),
-  FIREWALL_REJECT((world, about) -> world.reject(about.node())),
-  SHORT_OUTAGE((world, about) -> {
-    List<String> others = world.othersThan(about.node());
-    world.fault(about.node(), "briefly isolated:", () -> world.isolate(about.node(), others));
-    world
+  FIREWALL_REJECT((simulationRun, about) -> simulationRun.reject(about.node())),
+  SHORT_OUTAGE((simulationRun, about) -> {
+    List<String> others = simulationRun.othersThan(about.node());
+    simulationRun.fault(about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), others));
+    simulationRun
         .scheduler()
         .after(
             about.recovery().dividedBy(2),
-            () -> others.forEach(other -> world.heal(about.node(), other)));
+            () -> others.forEach(other -> simulationRun.heal(about.node(), other)));
     return () -> {};
   }),
   /** Only in a healthy cluster: the loss of a volume that has the only copy cannot be survived. */
-  OLD_DATA((world, about) -> {
-    if (FinalState.of(world) == FinalState.HEALTHY
-        && !world.server(about.node()).standby()
+  OLD_DATA((simulationRun, about) -> {
+    if (FinalState.of(simulationRun) == FinalState.HEALTHY
+        && !simulationRun.server(about.node()).standby()
         && about.spec().synchronous().count() > 0
         && about.spec().names().size() > 2) {
-      world.restartWithOldData(about.node(), about.recovery());
+      simulationRun.restartWithOldData(about.node(), about.recovery());
     }
     return () -> {};
   }),
-  POWER_OFF((world, about) -> {
-    world.fault(about.node(), "without power:", () -> world.server(about.node()).powerOff());
-    return () -> world.server(about.node()).start(about.recovery());
+  POWER_OFF((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "without power:", () -> simulationRun.server(about.node()).powerOff());
+    return () -> simulationRun.server(about.node()).start(about.recovery());
   }),
 
-  HANG((world, about) -> {
-    world.fault(about.node(), "hangs:", () -> world.server(about.node()).hang());
-    return () -> world.server(about.node()).thaw();
+  HANG((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "hangs:", () -> simulationRun.server(about.node()).hang());
+    return () -> simulationRun.server(about.node()).thaw();
   }),
 
-  CUT((world, about) -> {
-    world.fault(
+  CUT((simulationRun, about) -> {
+    simulationRun.fault(
         about.node(),
         "cut from " + about.other() + ":",
-        () -> world.cut(about.node(), about.other(), about.bothWays()));
-    return () -> world.heal(about.node(), about.other());
+        () -> simulationRun.cut(about.node(), about.other(), about.bothWays()));
+    return () -> simulationRun.heal(about.node(), about.other());
   }),
 
-  CUT_TOWARDS((world, about) -> {
-    world.fault(
+  CUT_TOWARDS((simulationRun, about) -> {
+    simulationRun.fault(
         about.node(),
         "nothing comes from " + about.other() + " to",
-        () -> world.cut(about.other(), about.node(), false));
-    return () -> world.heal(about.node(), about.other());
+        () -> simulationRun.cut(about.other(), about.node(), false));
+    return () -> simulationRun.heal(about.node(), about.other());
   }),
 
-  ISOLATE((world, about) -> {
-    List<String> others = world.othersThan(about.node());
-    world.fault(about.node(), "cut from everybody:", () -> world.isolate(about.node(), others));
-    return () -> others.forEach(other -> world.heal(about.node(), other));
+  ISOLATE((simulationRun, about) -> {
+    List<String> others = simulationRun.othersThan(about.node());
+    simulationRun.fault(about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), others));
+    return () -> others.forEach(other -> simulationRun.heal(about.node(), other));
   }),
 
-  OBSERVERS_LOSE((world, about) -> {
-    List<String> hosts = world.machines().stream().map(Machine::host).toList();
-    world.fault(about.node(), "cut from all observers:", () -> world.isolate(about.node(), hosts));
-    return () -> hosts.forEach(host -> world.heal(about.node(), host));
+  OBSERVERS_LOSE((simulationRun, about) -> {
+    List<String> hosts = simulationRun.machines().stream().map(InstanceHost::host).toList();
+    simulationRun.fault(about.node(), "cut from all observers:", () -> simulationRun.isolate(about.node(), hosts));
+    return () -> hosts.forEach(host -> simulationRun.heal(about.node(), host));
   }),
 
-  OBSERVER_LOSES((world, about) -> {
-    String host = about.machine(world).host();
-    world.fault(about.node(), "cut from " + host + ":", () -> world.cut(about.node(), host, true));
-    return () -> world.heal(about.node(), host);
+  OBSERVER_LOSES((simulationRun, about) -> {
+    String host = about.machine(simulationRun).host();
+    simulationRun.fault(about.node(), "cut from " + host + ":", () -> simulationRun.cut(about.node(), host, true));
+    return () -> simulationRun.heal(about.node(), host);
   }),
 
-  STANDBYS_LOSE((world, about) -> {
+  STANDBYS_LOSE((simulationRun, about) -> {
     List<String> standbys =
         about.spec().names().stream().filter(name -> !name.equals(about.node())).toList();
-    world.fault(
-        about.node(), "cut from all standbys:", () -> world.isolate(about.node(), standbys));
-    return () -> standbys.forEach(name -> world.heal(about.node(), name));
+    simulationRun.fault(
+        about.node(), "cut from all standbys:", () -> simulationRun.isolate(about.node(), standbys));
+    return () -> standbys.forEach(name -> simulationRun.heal(about.node(), name));
   }),
 
-  OBSERVER_PAUSED((world, about) -> {
-    Machine machine = about.machine(world);
-    world.fault(
-        machine.host() + " is paused for " + about.lasts().toMillis() + " ms",
-        () -> machine.process().pause(about.lasts()));
+  OBSERVER_PAUSED((simulationRun, about) -> {
+    InstanceHost instanceHost = about.machine(simulationRun);
+    simulationRun.fault(
+        instanceHost.host() + " is paused for " + about.lasts().toMillis() + " ms",
+        () -> instanceHost.process().pause(about.lasts()));
     return () -> {};
   }),
 
-  OBSERVER_CRASHES((world, about) -> {
-    Machine machine = about.machine(world);
-    world.fault(machine.host() + " crashes", machine::crash);
-    return machine::start;
+  OBSERVER_CRASHES((simulationRun, about) -> {
+    InstanceHost instanceHost = about.machine(simulationRun);
+    simulationRun.fault(instanceHost.host() + " crashes", instanceHost::crash);
+    return instanceHost::start;
   }),
 
   /** Before its n-th call from now on: in the middle of a plan, if there is one. */
-  OBSERVER_PAUSED_AT_CALL((world, about) -> {
-    Machine machine = about.machine(world);
-    about.atCall(world, machine, () -> machine.process().pause(about.lasts()));
+  OBSERVER_PAUSED_AT_CALL((simulationRun, about) -> {
+    InstanceHost instanceHost = about.machine(simulationRun);
+    about.atCall(simulationRun, instanceHost, () -> instanceHost.process().pause(about.lasts()));
     return () -> {};
   }),
 
-  OBSERVER_DIES_AT_CALL((world, about) -> {
-    Machine machine = about.machine(world);
-    about.atCall(world, machine, machine::crash);
-    return machine::start;
+  OBSERVER_DIES_AT_CALL((simulationRun, about) -> {
+    InstanceHost instanceHost = about.machine(simulationRun);
+    about.atCall(simulationRun, instanceHost, instanceHost::crash);
+    return instanceHost::start;
   }),
 
-  OBSERVER_LOSES_RECORDS((world, about) -> {
-    String host = about.machine(world).host();
-    world.fault(
+  OBSERVER_LOSES_RECORDS((simulationRun, about) -> {
+    String host = about.machine(simulationRun).host();
+    simulationRun.fault(
         host + " is cut from the control database",
-        () -> world.cut(host, RecordsServer.HOST, true));
-    return () -> world.heal(host, RecordsServer.HOST);
+        () -> simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
+    return () -> simulationRun.heal(host, SimulatedControlDatabase.HOST);
   }),
 
-  RECORDS_DOWN((world, about) -> phase(world, Phase.DOWN)),
-  RECORDS_SLOW((world, about) -> phase(world, Phase.SLOW)),
-  RECORDS_READ_ONLY((world, about) -> phase(world, Phase.READ_ONLY)),
+  RECORDS_DOWN((simulationRun, about) -> phase(simulationRun, Phase.DOWN)),
+  RECORDS_SLOW((simulationRun, about) -> phase(simulationRun, Phase.SLOW)),
+  RECORDS_READ_ONLY((simulationRun, about) -> phase(simulationRun, Phase.READ_ONLY)),
 
-  RECORDS_CLOCK_JUMPS((world, about) -> {
-    world.controlClock(about.jump());
+  RECORDS_CLOCK_JUMPS((simulationRun, about) -> {
+    simulationRun.controlClock(about.jump());
     return () -> {};
   }),
 
-  OBSERVER_CLOCK_JUMPS((world, about) -> {
-    Machine machine = about.machine(world);
-    world.fault(
-        "the wall clock of " + machine.host() + " jumps",
-        () -> machine.process().time().jump(about.jump()));
+  OBSERVER_CLOCK_JUMPS((simulationRun, about) -> {
+    InstanceHost instanceHost = about.machine(simulationRun);
+    simulationRun.fault(
+        "the wall clock of " + instanceHost.host() + " jumps",
+        () -> instanceHost.process().time().jump(about.jump()));
     return () -> {};
   }),
 
-  DISK_WEDGED((world, about) -> {
-    world.fault(about.node(), "disk wedged:", () -> world.server(about.node()).wedge(true));
-    return () -> world.server(about.node()).wedge(false);
+  DISK_WEDGED((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "disk wedged:", () -> simulationRun.server(about.node()).wedge(true));
+    return () -> simulationRun.server(about.node()).wedge(false);
   }),
 
-  REPLAY_PAUSED((world, about) -> {
-    world.fault(about.node(), "replay paused:", () -> world.server(about.node()).pauseReplay(true));
-    return () -> world.server(about.node()).pauseReplay(false);
+  REPLAY_PAUSED((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "replay paused:", () -> simulationRun.server(about.node()).pauseReplay(true));
+    return () -> simulationRun.server(about.node()).pauseReplay(false);
   }),
 
-  REJECTING((world, about) -> {
+  REJECTING((simulationRun, about) -> {
     FailureKind kind =
         about.bothWays() ? FailureKind.TOO_MANY_CONNECTIONS : FailureKind.AUTHENTICATION;
-    world.fault(about.node(), kind + ":", () -> world.server(about.node()).rejectAll(kind));
-    return () -> world.server(about.node()).reject(null);
+    simulationRun.fault(about.node(), kind + ":", () -> simulationRun.server(about.node()).rejectAll(kind));
+    return () -> simulationRun.server(about.node()).reject(null);
   }),
 
-  PROMOTED_BY_HAND((world, about) -> {
-    if (world.server(about.node()).standby()) {
-      world.promoteByHand(about.node());
+  PROMOTED_BY_HAND((simulationRun, about) -> {
+    if (simulationRun.server(about.node()).standby()) {
+      simulationRun.promoteByHand(about.node());
     }
     return () -> {};
   }),
@@ -175,28 +175,28 @@ enum Fault {
    * Another history than the cluster's, on a later timeline. To restore a server takes minutes:
    * nobody gives the standby that is just being promoted other data.
    */
-  RESTORED((world, about) -> {
-    if (world.server(about.node()).standby() && !world.isFailingOver(about.node())) {
-      world.restore(about.node(), about.calls());
+  RESTORED((simulationRun, about) -> {
+    if (simulationRun.server(about.node()).standby() && !simulationRun.isFailingOver(about.node())) {
+      simulationRun.restore(about.node(), about.calls());
     }
     return () -> {};
   }),
 
-  PAUSED_BY_OPERATOR((world, about) -> {
-    world.pauseCluster(about.spec(), true);
-    return () -> world.pauseCluster(about.spec(), false);
+  PAUSED_BY_OPERATOR((simulationRun, about) -> {
+    simulationRun.pauseCluster(about.spec(), true);
+    return () -> simulationRun.pauseCluster(about.spec(), false);
   }),
 
-  LOSSY_NETWORK((world, about) -> {
-    world.fault("the network loses a tenth", () -> world.network().loss(0.1));
-    return () -> world.network().loss(0);
+  LOSSY_NETWORK((simulationRun, about) -> {
+    simulationRun.fault("the network loses a tenth", () -> simulationRun.network().loss(0.1));
+    return () -> simulationRun.network().loss(0);
   }),
 
-  WAIT_CANCELLED((world, about) -> {
-    world.fault(
+  WAIT_CANCELLED((simulationRun, about) -> {
+    simulationRun.fault(
         about.node(),
         "a wait for synchronous standbys is cancelled:",
-        () -> world.server(about.node()).cancelOldestWait());
+        () -> simulationRun.server(about.node()).cancelOldestWait());
     return () -> {};
   });
 
@@ -231,20 +231,20 @@ enum Fault {
           random.nextInt(1, 60));
     }
 
-    Machine machine(World world) {
-      return world.machines().get(observer);
+    InstanceHost machine(SimulationRun simulationRun) {
+      return simulationRun.machines().get(observer);
     }
 
-    void atCall(World world, Machine machine, Runnable what) {
-      if (!machine.running()) {
+    void atCall(SimulationRun simulationRun, InstanceHost instanceHost, Runnable what) {
+      if (!instanceHost.running()) {
         return;
       }
-      int then = machine.process().calls() + calls;
-      machine
+      int then = instanceHost.process().calls() + calls;
+      instanceHost
           .process()
           .beforeCall(() -> {
-            if (machine.process().calls() == then) {
-              world.fault(machine.host() + " is hit before its call", what);
+            if (instanceHost.process().calls() == then) {
+              simulationRun.fault(instanceHost.host() + " is hit before its call", what);
             }
           });
     }
@@ -253,7 +253,7 @@ enum Fault {
   /** Makes it happen; what it returns ends it. */
   @FunctionalInterface
   interface Deed {
-    Runnable in(World world, About about);
+    Runnable in(SimulationRun simulationRun, About about);
   }
 
   private final Deed deed;
@@ -262,13 +262,13 @@ enum Fault {
     this.deed = deed;
   }
 
-  Runnable begin(World world, About about) {
-    return deed.in(world, about);
+  Runnable begin(SimulationRun simulationRun, About about) {
+    return deed.in(simulationRun, about);
   }
 
-  private static Runnable phase(World world, Phase phase) {
-    world.fault("the control database is " + phase, () -> world.control().phase(phase));
-    return () -> world.control().phase(Phase.UP);
+  private static Runnable phase(SimulationRun simulationRun, Phase phase) {
+    simulationRun.fault("the control database is " + phase, () -> simulationRun.control().phase(phase));
+    return () -> simulationRun.control().phase(Phase.UP);
   }
 
   /** From what faults may choose. */

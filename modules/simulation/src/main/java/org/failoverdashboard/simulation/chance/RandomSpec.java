@@ -10,7 +10,7 @@ import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.simulation.observer.Policies;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
-import org.failoverdashboard.simulation.world.WorldSpec;
+import org.failoverdashboard.simulation.world.SimulationRunSpec;
 
 /** Generates a random initial configuration for a simulation run. */
 final class RandomSpec {
@@ -19,7 +19,7 @@ final class RandomSpec {
 
   private RandomSpec() {}
 
-  static WorldSpec draw(long seed, SplittableRandom random) {
+  static SimulationRunSpec draw(long seed, SplittableRandom random) {
     int observers = random.nextInt(1, 4);
     int clusters = random.nextInt(8) == 0 ? random.nextInt(3, 7) : 1;
     List<ClusterSpec> specs = new ArrayList<>();
@@ -28,7 +28,7 @@ final class RandomSpec {
     }
     Duration delay = Duration.ofMillis(pick(random, 0, 1, 1, 2, 10, 40));
     Duration jitter = Duration.ofMillis(pick(random, 0, 0, 1, 5, 50));
-    return new WorldSpec(seed, specs, observers, delay, jitter);
+    return new SimulationRunSpec(seed, specs, observers, delay, jitter);
   }
 
   private static ClusterSpec cluster(String name, int observers, SplittableRandom random) {

@@ -12,7 +12,7 @@ public final class Fiber {
   }
 
   private final Scheduler scheduler;
-  private final Process process;
+  private final SimulatedProcess process;
   private final String name;
   private final Semaphore baton = new Semaphore(0);
   private final Promise<Boolean> end;
@@ -21,7 +21,7 @@ public final class Fiber {
   private long waiting;
   private @Nullable Throwable failure;
 
-  Fiber(Scheduler scheduler, Process process, String name, Body body) {
+  Fiber(Scheduler scheduler, SimulatedProcess process, String name, Body body) {
     this.scheduler = scheduler;
     this.process = process;
     this.name = name;

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A future result that one fiber of its process can wait for. */
 public final class Promise<T> {
-  private final Process process;
+  private final SimulatedProcess process;
   private @Nullable T value;
   private @Nullable Fiber waiter;
   private long ticket;
 
-  public Promise(Process process) {
+  public Promise(SimulatedProcess process) {
     this.process = process;
   }
 

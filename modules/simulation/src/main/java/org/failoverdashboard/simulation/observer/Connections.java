@@ -6,9 +6,9 @@ import java.util.Map;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.simulation.kernel.Process;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.net.HostNetwork;
-import org.failoverdashboard.simulation.postgres.Server;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +30,12 @@ final class Connections {
   /** The driver's shortest patience with a connect. */
   private static final Duration CONNECT = Duration.ofSeconds(1);
 
-  private final Process process;
+  private final SimulatedProcess process;
   private final HostNetwork network;
-  private final Map<String, Server> servers;
+  private final Map<String, SimulatedServer> servers;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
 
-  Connections(Process process, HostNetwork network, Map<String, Server> servers) {
+  Connections(SimulatedProcess process, HostNetwork network, Map<String, SimulatedServer> servers) {
     this.process = process;
     this.network = network;
     this.servers = servers;
@@ -85,8 +85,8 @@ final class Connections {
     slot.busy = true;
   }
 
-  private Server server(Node node) {
-    Server server = servers.get(node.name());
+  private SimulatedServer server(Node node) {
+    SimulatedServer server = servers.get(node.name());
     if (server == null) {
       throw new IllegalArgumentException(node.name());
     }

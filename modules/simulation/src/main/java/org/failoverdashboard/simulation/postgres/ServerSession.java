@@ -7,7 +7,7 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
-import org.failoverdashboard.simulation.kernel.Process;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
@@ -21,24 +21,24 @@ public final class ServerSession implements NodeMonitor.Session {
   /** A statement that is answered at once. */
   @FunctionalInterface
   public interface Statement<T> {
-    T on(Server server) throws NodeException;
+    T on(SimulatedServer server) throws NodeException;
   }
 
   /** A statement that is answered when the server gets to it. */
   @FunctionalInterface
   interface SlowStatement<T> {
-    void on(Server server, Consumer<Reply<T>> reply);
+    void on(SimulatedServer server, Consumer<Reply<T>> reply);
   }
 
-  private final Process process;
+  private final SimulatedProcess process;
   private final HostNetwork network;
-  private final Server server;
+  private final SimulatedServer server;
   private final int life;
   private final Promise<NodeException> closed;
   private @Nullable Runnable abandon;
   private NodeException.Exit exit = NodeException.Exit.NOT_SEEN;
 
-  private ServerSession(Process process, HostNetwork network, Server server, int life) {
+  private ServerSession(SimulatedProcess process, HostNetwork network, SimulatedServer server, int life) {
     this.process = process;
     this.network = network;
     this.server = server;
@@ -48,7 +48,7 @@ public final class ServerSession implements NodeMonitor.Session {
 
   /** Connects and signs in. */
   public static ServerSession open(
-      Process process, HostNetwork network, Server server, Duration patience)
+      SimulatedProcess process, HostNetwork network, SimulatedServer server, Duration patience)
       throws NodeException, InterruptedException {
     process.call();
     if (network.rejects(server.name())) {
@@ -72,10 +72,10 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   @Override
-  public ServerState look(Duration patience) throws NodeException, InterruptedException {
+  public ServerState probe(Duration patience) throws NodeException, InterruptedException {
     Scheduler scheduler = process.scheduler();
     long sent = scheduler.now();
-    Function<Duration, ServerState> seen = call(patience, there -> Seen.of(there, scheduler.now()));
+    Function<Duration, ServerState> seen = call(patience, there -> SimulatedProbeRow.of(there, scheduler.now()));
     return seen.apply(Duration.ofNanos(scheduler.now() - sent));
   }
 
@@ -170,7 +170,7 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   @Override
-  public void awaitEnd(Duration patience) throws NodeException, InterruptedException {
+  public void awaitDisconnect(Duration patience) throws NodeException, InterruptedException {
     failIfClosed();
     closed.await(patience);
     failIfClosed();

@@ -14,7 +14,7 @@ final class Wal {
   private static final long BEGINNING = 0x3000000;
   private static final long ROW_BYTES = 0x80;
 
-  private final List<Row> rows = new ArrayList<>();
+  private final List<WalRecord> rows = new ArrayList<>();
   private int timeline = 1;
 
   int timeline() {
@@ -33,12 +33,12 @@ final class Wal {
     return new Lsn(BEGINNING + size * ROW_BYTES);
   }
 
-  void append(Row row) {
-    rows.add(row);
+  void append(WalRecord walRecord) {
+    rows.add(walRecord);
   }
 
-  boolean holds(Row row, int index) {
-    return index < rows.size() && rows.get(index) == row;
+  boolean holds(WalRecord walRecord, int index) {
+    return index < rows.size() && rows.get(index) == walRecord;
   }
 
   /** The server left recovery: whatever follows is on another timeline. */
@@ -71,12 +71,12 @@ final class Wal {
         || (other.timeline >= timeline && other.holds(rows.getLast(), rows.size() - 1));
   }
 
-  List<Row> from(int index) {
+  List<WalRecord> from(int index) {
     return List.copyOf(rows.subList(Math.min(index, rows.size()), rows.size()));
   }
 
   /** Takes over what follows on what is here already. */
-  void receive(int from, List<Row> received) {
+  void receive(int from, List<WalRecord> received) {
     for (int index = rows.size(); index - from < received.size() && index >= from; index++) {
       rows.add(received.get(index - from));
     }

@@ -15,25 +15,25 @@ public final class WalSenders {
   /** PostgreSQL's own default (manual, 19.6.1 wal_sender_timeout). */
   private static final Duration SENDER_TIMEOUT = Duration.ofSeconds(60);
 
-  private final Server server;
+  private final SimulatedServer server;
   private final Scheduler scheduler;
   private final HostNetwork network;
-  private final Set<Connection> connections = new LinkedHashSet<>();
+  private final Set<ReplicationConnection> connections = new LinkedHashSet<>();
 
-  WalSenders(Server server, Scheduler scheduler, HostNetwork network) {
+  WalSenders(SimulatedServer server, Scheduler scheduler, HostNetwork network) {
     this.server = server;
     this.scheduler = scheduler;
     this.network = network;
   }
 
   /** A standby asks for a stream; it gets one only if it is a copy of what is here. */
-  void accept(Server standby, int itsLife, int attempt) {
+  void accept(SimulatedServer standby, int itsLife, int attempt) {
     if (!standby.wal().isPrefixOf(server.wal())) {
       standby.receiver().refused(server, itsLife, attempt);
       return;
     }
     int has = standby.wal().size();
-    Connection connection = new Connection(server, standby, itsLife, has, scheduler.now());
+    ReplicationConnection connection = new ReplicationConnection(server, standby, itsLife, has, scheduler.now());
     connections.add(connection);
     network.send(
         server.name(),
@@ -49,7 +49,7 @@ public final class WalSenders {
     List.copyOf(connections).forEach(this::send);
   }
 
-  private void send(Connection connection) {
+  private void send(ReplicationConnection connection) {
     if (connection.busy() || connection.sent() == server.wal().size() || !server.works()) {
       return;
     }
@@ -57,9 +57,9 @@ public final class WalSenders {
   }
 
   /** Also what the receiver has already, when it asks for a sign of life. */
-  void signOfLife(Connection connection) {
+  void signOfLife(ReplicationConnection connection) {
     if (connections.contains(connection)) {
-      Server standby = connection.to();
+      SimulatedServer standby = connection.to();
       network.send(
           server.name(),
           standby.name(),
@@ -69,10 +69,10 @@ public final class WalSenders {
     }
   }
 
-  private void deliver(Connection connection) {
+  private void deliver(ReplicationConnection connection) {
     int from = connection.sent();
-    List<Row> rows = server.wal().from(from);
-    Server standby = connection.to();
+    List<WalRecord> rows = server.wal().from(from);
+    SimulatedServer standby = connection.to();
     connection.send(server.wal().size(), scheduler.now());
     network.send(
         server.name(),
@@ -90,7 +90,7 @@ public final class WalSenders {
   }
 
   /** A standby says how far it has everything on disk. */
-  void reply(Connection connection, int upTo) {
+  void reply(ReplicationConnection connection, int upTo) {
     if (!connections.contains(connection)) {
       return;
     }
@@ -99,7 +99,7 @@ public final class WalSenders {
     send(connection);
   }
 
-  void gone(Connection connection) {
+  void gone(ReplicationConnection connection) {
     connections.remove(connection);
   }
 
@@ -110,8 +110,8 @@ public final class WalSenders {
 
   /** The kernel closes the connections of a killed server. */
   void hostSaysBye() {
-    for (Connection connection : connections) {
-      Server standby = connection.to();
+    for (ReplicationConnection connection : connections) {
+      SimulatedServer standby = connection.to();
       network.send(
           server.name(),
           standby.name(),
@@ -139,7 +139,7 @@ public final class WalSenders {
     return connections.stream().map(connection -> view(connection, names)).toList();
   }
 
-  private static Sender view(Connection connection, SynchronousNames names) {
+  private static Sender view(ReplicationConnection connection, SynchronousNames names) {
     boolean counts = names.count() > 0 && names.names().contains(connection.to().name());
     var flushed = Wal.lsn(connection.flushed());
     return new Sender(

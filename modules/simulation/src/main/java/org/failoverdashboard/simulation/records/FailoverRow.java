@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.plan.Progress;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** A failover as the control database has it, with the steps that were intended. */
 final class FailoverRow {
-  private record Taken(Step step, NodeId node) {}
+  private record Taken(FailoverStep step, NodeId node) {}
 
   private record Intent(@Nullable String upstream, long order) {}
 
   final UUID id;
   final UUID incident;
-  final Electorate electorate;
+  final PreFailoverTopology preFailoverTopology;
   final long term;
   final @Nullable NodeId target;
   private final Map<Taken, Intent> intents = new LinkedHashMap<>();
@@ -34,10 +34,10 @@ final class FailoverRow {
   /**
    * @param target of a switchover; null for a failover
    */
-  FailoverRow(UUID id, UUID incident, Electorate electorate, long term, @Nullable NodeId target) {
+  FailoverRow(UUID id, UUID incident, PreFailoverTopology preFailoverTopology, long term, @Nullable NodeId target) {
     this.id = id;
     this.incident = incident;
-    this.electorate = electorate;
+    this.preFailoverTopology = preFailoverTopology;
     this.term = term;
     this.target = target;
   }
@@ -64,7 +64,7 @@ final class FailoverRow {
   }
 
   /** An upstream that was kept before stays. */
-  void intend(Step step, NodeId node, @Nullable String upstream) {
+  void intend(FailoverStep step, NodeId node, @Nullable String upstream) {
     long order = ++orders;
     intents.merge(
         new Taken(step, node),
@@ -72,11 +72,11 @@ final class FailoverRow {
         (before, now) -> new Intent(before.upstream(), order));
   }
 
-  boolean intends(Step step, NodeId node) {
+  boolean intends(FailoverStep step, NodeId node) {
     return intents.containsKey(new Taken(step, node));
   }
 
-  Progress progress() {
+  FailoverProgress progress() {
     Map<NodeId, String> upstreams = new LinkedHashMap<>();
     NodeId promoting = null;
     boolean fencing = false;
@@ -87,8 +87,8 @@ final class FailoverRow {
       if (intent.upstream() != null) {
         upstreams.put(node, intent.upstream());
       }
-      fencing |= entry.getKey().step() == Step.FENCE;
-      if (entry.getKey().step() == Step.PROMOTE && intent.order() > last) {
+      fencing |= entry.getKey().step() == FailoverStep.FENCE;
+      if (entry.getKey().step() == FailoverStep.PROMOTE && intent.order() > last) {
         promoting = node;
         last = intent.order();
       }
@@ -98,8 +98,8 @@ final class FailoverRow {
         promoting != null
             && intents.entrySet().stream()
                 .anyMatch(entry ->
-                    entry.getKey().step() == Step.RESTORE && entry.getValue().order() > promoted);
-    return new Progress(promoting, fencing, upstreams, heldBack);
+                    entry.getKey().step() == FailoverStep.RESTORE && entry.getValue().order() > promoted);
+    return new FailoverProgress(promoting, fencing, upstreams, heldBack);
   }
 
   void published(boolean withAll) {
@@ -131,7 +131,7 @@ final class FailoverRow {
   List<NodeId> passedOver() {
     NodeId last = progress().promoting();
     return intents.keySet().stream()
-        .filter(taken -> taken.step() == Step.PROMOTE && !taken.node().equals(last))
+        .filter(taken -> taken.step() == FailoverStep.PROMOTE && !taken.node().equals(last))
         .map(Taken::node)
         .toList();
   }

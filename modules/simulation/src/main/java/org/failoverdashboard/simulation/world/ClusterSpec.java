@@ -54,7 +54,7 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
     List<Node> nodes =
         cluster.nodes().stream()
             .map(node ->
-                node.name().equals(name) ? node.with(promotion).maintained(maintenance) : node)
+                node.name().equals(name) ? node.with(promotion).withMaintenance(maintenance) : node)
             .toList();
     return new ClusterSpec(with(cluster, nodes, cluster.paused()), synchronous);
   }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.simulation.world;
 
 import java.util.List;
-import org.failoverdashboard.simulation.postgres.Server;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Checks the state of a simulation run after all faults have been cleared. */
 public enum FinalState {
@@ -15,47 +15,47 @@ public enum FinalState {
   UNSETTLED;
 
   /** While the world may still settle by itself. */
-  public static FinalState of(World world) {
-    boolean all = world.books().stream().allMatch(books -> healthy(world, books));
+  public static FinalState of(SimulationRun simulationRun) {
+    boolean all = simulationRun.books().stream().allMatch(books -> healthy(simulationRun, books));
     return all ? HEALTHY : UNSETTLED;
   }
 
   /**
    * When there was time enough for everything.
    *
-   * @throws Violation when a failover has neither ended nor can
+   * @throws InvariantViolation when a failover has neither ended nor can
    */
-  public static FinalState afterLong(World world) {
-    for (ClusterBooks books : world.books()) {
-      if (world.statements().running(world.tables(), books.spec().cluster().id())) {
-        throw new Violation(
+  public static FinalState afterLong(SimulationRun simulationRun) {
+    for (ClusterInvariantChecker books : simulationRun.books()) {
+      if (simulationRun.statements().running(simulationRun.tables(), books.spec().cluster().id())) {
+        throw new InvariantViolation(
             "ends", "a failover of " + books.spec().cluster().name() + " does not end");
       }
     }
-    List<ClusterBooks> without =
-        world.books().stream().filter(books -> !writing(world, books)).toList();
+    List<ClusterInvariantChecker> without =
+        simulationRun.books().stream().filter(books -> !writing(simulationRun, books)).toList();
     if (without.isEmpty()) {
       return DEGRADED;
     }
-    for (ClusterBooks books : without) {
+    for (ClusterInvariantChecker books : without) {
       if (!books.toldOfRefusal()) {
-        throw new Violation(
+        throw new InvariantViolation(
             "told", books.spec().cluster().name() + " has no primary, and no reason was reported");
       }
     }
     return LEFT_TO_AN_OPERATOR;
   }
 
-  private static boolean writing(World world, ClusterBooks books) {
-    return world.published(books.spec()).takesWrites();
+  private static boolean writing(SimulationRun simulationRun, ClusterInvariantChecker books) {
+    return simulationRun.published(books.spec()).takesWrites();
   }
 
-  private static boolean healthy(World world, ClusterBooks books) {
-    Server primary = world.published(books.spec());
+  private static boolean healthy(SimulationRun simulationRun, ClusterInvariantChecker books) {
+    SimulatedServer primary = simulationRun.published(books.spec());
     return primary.takesWrites()
-        && !world.statements().running(world.tables(), books.spec().cluster().id())
+        && !simulationRun.statements().running(simulationRun.tables(), books.spec().cluster().id())
         && books.spec().names().stream()
-            .map(world::server)
+            .map(simulationRun::server)
             .filter(server -> server != primary)
             .allMatch(server -> server.standby() && server.receiver().streamsFrom(primary));
   }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
@@ -20,8 +20,8 @@ public class RecentSamples {
   /** Ten minutes. */
   static final int KEPT = 600;
 
-  @Inject private LiveState live;
-  @Inject private Simulations simulations;
+  @Inject private LiveClusterViews live;
+  @Inject private FaultSimulationService simulationService;
   @Inject private Time time;
 
   private final Map<String, SampleRing> rings = new ConcurrentHashMap<>();
@@ -34,7 +34,7 @@ public class RecentSamples {
       watched.add(view.name());
       rings
           .computeIfAbsent(view.name(), _ -> new SampleRing(KEPT))
-          .add(simulations.shown(view), now);
+          .add(simulationService.applyTo(view), now);
     }
     rings.keySet().retainAll(watched);
   }

@@ -15,7 +15,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
-import org.failoverdashboard.web.rest.Moments;
+import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for the recent samples that initialize live charts. */
@@ -37,7 +37,7 @@ public class SamplesResource {
       @Parameter(description = "Only after this moment: ISO-8601 in UTC") @QueryParam("since")
           @Nullable String since) {
     return recent
-        .since(name, since == null ? Instant.EPOCH : Moments.read("since", since))
+        .since(name, since == null ? Instant.EPOCH : TimestampParser.read("since", since))
         .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
   }
 }

@@ -50,12 +50,12 @@ public record ClusterStatus(
   public record Ready(boolean now, boolean needsSomebody, boolean watchedOnly, int findings) {
     public static Ready of(Readiness found) {
       return new Ready(
-          found.ready(), found.needsSomebody(), found.watchedOnly(), found.findings().size());
+          found.ready(), found.needsOperator(), found.watchedOnly(), found.findings().size());
     }
 
     /** The checks do not run during an outage, so their last result must not claim readiness. */
     private Ready given(Diagnosis.Kind diagnosis) {
-      return new Ready(now && !diagnosis.lost(), needsSomebody, watchedOnly, findings);
+      return new Ready(now && !diagnosis.primaryLost(), needsSomebody, watchedOnly, findings);
     }
   }
 

@@ -2,7 +2,7 @@ package org.failoverdashboard.web.live.status;
 
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +58,8 @@ public record ObserverStatus(
   }
 
   /** This observer with its sights of visible clusters alone. */
-  ObserverStatus seenBy(Visible visible) {
-    return with(sees.stream().filter(one -> visible.sees(one.cluster())).toList());
+  ObserverStatus seenBy(VisibleClusters visibleClusters) {
+    return with(sees.stream().filter(one -> visibleClusters.sees(one.cluster())).toList());
   }
 
   /** This observer with other sights. */

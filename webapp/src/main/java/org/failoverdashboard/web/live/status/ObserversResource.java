@@ -9,7 +9,7 @@ import jakarta.ws.rs.core.MediaType;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.web.access.Caller;
 
 /** REST resource that lists the Failover Dashboard instances. */
@@ -18,13 +18,13 @@ import org.failoverdashboard.web.access.Caller;
 @Tag(name = "Live state")
 @ApplicationScoped
 public class ObserversResource {
-  @Inject private ObserverRoster observers;
+  @Inject private InstanceStatusService observers;
   @Inject private Caller caller;
 
   @GET
   @Operation(summary = "List the instances, the leader, and each instance's view of every cluster")
   public List<ObserverStatus> observers() {
-    Visible visible = caller.visible();
-    return observers.now().stream().map(one -> one.seenBy(visible)).toList();
+    VisibleClusters visibleClusters = caller.visible();
+    return observers.now().stream().map(one -> one.seenBy(visibleClusters)).toList();
   }
 }

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -36,9 +36,9 @@ public record SimulationItem(
   }
 
   /** This simulation as far as it touches visible clusters; empty where that is nothing. */
-  public Optional<SimulationItem> seenBy(Visible visible) {
+  public Optional<SimulationItem> seenBy(VisibleClusters visibleClusters) {
     List<Simulation.Place> seen =
-        places.stream().filter(place -> visible.sees(place.cluster())).toList();
+        places.stream().filter(place -> visibleClusters.sees(place.cluster())).toList();
     return seen.isEmpty()
         ? Optional.empty()
         : Optional.of(

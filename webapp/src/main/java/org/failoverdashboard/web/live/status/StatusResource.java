@@ -14,9 +14,9 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +29,10 @@ public class StatusResource {
   private static final String AS_OF =
       "A past time in ISO-8601, such as 2026-11-24T12:00:00Z; default now";
 
-  @Inject private Pictures pictures;
-  @Inject private LiveState live;
-  @Inject private Simulations simulations;
-  @Inject private PastPictures past;
+  @Inject private DashboardStateService stateService;
+  @Inject private LiveClusterViews live;
+  @Inject private FaultSimulationService simulationService;
+  @Inject private PastDashboardStateService past;
   @Inject private Caller caller;
 
   @GET
@@ -44,10 +44,10 @@ public class StatusResource {
               + " using another instance's view where needed. It has lag and round-trip times"
               + " from the nearest sample, and no WAL positions, simulations or instances.")
   @APIResponse(responseCode = "200", description = "The dashboard state")
-  public Picture everything(
+  public DashboardState everything(
       @Parameter(description = AS_OF) @QueryParam("as_of") @Nullable String asOf) {
-    Visible visible = caller.visible();
-    return asOf == null ? pictures.now(visible) : past.at(asOf, visible);
+    VisibleClusters visibleClusters = caller.visible();
+    return asOf == null ? stateService.now(visibleClusters) : past.at(asOf, visibleClusters);
   }
 
   @GET
@@ -61,7 +61,7 @@ public class StatusResource {
       @Parameter(description = AS_OF) @QueryParam("as_of") @Nullable String asOf) {
     Optional<ClusterStatus> found =
         asOf == null
-            ? live.cluster(name).map(simulations::shown).map(pictures::status)
+            ? live.cluster(name).map(simulationService::applyTo).map(stateService::status)
             : past.cluster(name, asOf);
     return found.orElseThrow(() ->
         new NotFoundException(

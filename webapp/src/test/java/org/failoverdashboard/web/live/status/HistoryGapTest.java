@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.web.live.status.DegradedParts.HistoryGap;
+import org.failoverdashboard.web.live.status.DegradedComponents.HistoryGap;
 import org.junit.jupiter.api.Test;
 
 class HistoryGapTest {

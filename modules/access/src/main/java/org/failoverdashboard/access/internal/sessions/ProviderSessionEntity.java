@@ -6,7 +6,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.jspecify.annotations.Nullable;
 
 /** A row of {@code provider_session}. */
@@ -25,11 +25,11 @@ public class ProviderSessionEntity {
 
   protected ProviderSessionEntity() {}
 
-  ProviderSessionEntity(UUID session, Origin origin, byte[] sealedIdToken) {
+  ProviderSessionEntity(UUID session, OidcSession oidcSession, byte[] sealedIdToken) {
     this.session = session;
-    this.issuer = origin.issuer();
-    this.subject = origin.subject();
-    this.providerSession = origin.session();
+    this.issuer = oidcSession.issuer();
+    this.subject = oidcSession.subject();
+    this.providerSession = oidcSession.session();
     this.sealedIdToken = sealedIdToken.clone();
   }
 

@@ -16,14 +16,14 @@ import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.access.api.TokenKeys;
-import org.failoverdashboard.access.domain.IdleLimit;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.TokenSigningKeys;
+import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** CDI producers for sessions and token signing keys. */
@@ -35,45 +35,45 @@ class SessionBeans {
 
   @Produces
   @Singleton
-  @Typed({SharedKeys.class, TokenKeys.class})
-  SharedKeys keys(
+  @Typed({SharedSigningKeys.class, TokenSigningKeys.class})
+  SharedSigningKeys keys(
       @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
       SigningKeyStore store,
-      Sealer sealer,
-      Ids ids,
+      SecretCipher secretCipher,
+      IdGenerator idGenerator,
       Time time) {
-    return new SharedKeys(secretKey.isPresent(), store, new SealedPairs(sealer), ids, time);
+    return new SharedSigningKeys(secretKey.isPresent(), store, new SigningKeyCipher(secretCipher), idGenerator, time);
   }
 
   @Produces
   @Singleton
-  @Typed({StoredSessions.class, Sessions.class})
-  StoredSessions sessions(
+  @Typed({StoredSessionService.class, SessionService.class})
+  StoredSessionService sessions(
       @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
       @ConfigProperty(name = "failover.secret.key.previous") Optional<String> previous,
       SessionStore store,
       ControlDatabase database,
       Event<DomainEvent> happened,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
-    return new StoredSessions(
+    return new StoredSessionService(
         store,
         () -> database.status().state() == ControlDatabase.State.READY,
         refreshKey(secretKey),
         previous.filter(text -> !text.isBlank()).map(text -> derived(decoded(text))),
         new SecureRandom(),
         happened::fire,
-        ids,
+        idGenerator,
         time);
   }
 
   @Produces
   @Singleton
-  IdleLimit idle(@ConfigProperty(name = "failover.session.idle") Optional<String> text) {
-    return IdleLimit.of(text);
+  SessionIdleTimeout idle(@ConfigProperty(name = "failover.session.idle") Optional<String> text) {
+    return SessionIdleTimeout.of(text);
   }
 
-  void ready(@Observes ControlDatabaseReady ready, SharedKeys keys, StoredSessions sessions) {
+  void ready(@Observes ControlDatabaseReady ready, SharedSigningKeys keys, StoredSessionService sessions) {
     keys.refresh();
     sessions.refresh();
   }

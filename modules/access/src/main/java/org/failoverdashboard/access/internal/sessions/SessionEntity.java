@@ -6,7 +6,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Client;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.Session;
@@ -39,10 +39,10 @@ public class SessionEntity {
 
   protected SessionEntity() {}
 
-  SessionEntity(SessionRecords.Begun begun) {
-    Session session = begun.session();
-    begunAt = begun.at();
-    used(begun.at(), begun.client());
+  SessionEntity(SessionRepository.NewSession newSession) {
+    Session session = newSession.session();
+    begunAt = newSession.at();
+    used(newSession.at(), newSession.client());
     id = session.id();
     person = session.person();
     stamp = session.stamp();
@@ -57,7 +57,7 @@ public class SessionEntity {
     return usedAt;
   }
 
-  final void used(Instant now, Client client) {
+  final void used(Instant now, SessionClient client) {
     usedAt = now;
     address = client.address();
     browser = client.browser();

@@ -12,45 +12,45 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Client;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.Session;
-import org.failoverdashboard.access.api.Sessions.Origin;
-import org.failoverdashboard.access.api.Sessions.ProviderLogout;
-import org.failoverdashboard.access.domain.IdleLimit;
+import org.failoverdashboard.access.api.SessionService.OidcSession;
+import org.failoverdashboard.access.api.SessionService.ProviderLogout;
+import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
-import org.failoverdashboard.access.internal.AccessRecorder;
-import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.access.internal.AccessEventRecorder;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Stores sessions and refresh tokens in the control database. */
 @ApplicationScoped
-public class SessionStore implements SessionRecords {
+public class SessionStore implements SessionRepository {
   @PersistenceContext(unitName = "control")
   private EntityManager entities;
 
-  @Inject private Sealer sealer;
-  @Inject private IdleLimit idle;
-  @Inject private AccessRecorder events;
+  @Inject private SecretCipher secretCipher;
+  @Inject private SessionIdleTimeout idle;
+  @Inject private AccessEventRecorder events;
 
   @Override
   @Transactional
-  public void begin(Begun begun, String firstHash, @Nullable Origin origin) {
-    UUID id = begun.session().id();
-    entities.persist(new SessionEntity(begun));
+  public void begin(NewSession newSession, String firstHash, @Nullable OidcSession oidcSession) {
+    UUID id = newSession.session().id();
+    entities.persist(new SessionEntity(newSession));
     entities.flush();
     entities.persist(new RefreshTokenEntity(firstHash, id));
-    if (origin != null) {
-      byte[] sealed = sealer.seal(id, origin.idToken());
-      entities.persist(new ProviderSessionEntity(id, origin, sealed));
+    if (oidcSession != null) {
+      byte[] sealed = secretCipher.encrypt(id, oidcSession.idToken());
+      entities.persist(new ProviderSessionEntity(id, oidcSession, sealed));
     }
   }
 
   /** If both a subject and a session are named, both must match. */
   @Override
   @Transactional
-  public List<Session> meant(ProviderLogout logout) {
+  public List<Session> findByLogout(ProviderLogout logout) {
     return entities
         .createQuery(
             "select s from SessionEntity s, ProviderSessionEntity p"
@@ -73,19 +73,19 @@ public class SessionStore implements SessionRecords {
   public Optional<String> idToken(UUID session) {
     return Optional.ofNullable(entities.find(ProviderSessionEntity.class, session))
         .flatMap(ProviderSessionEntity::sealedIdToken)
-        .map(sealed -> sealer.open(session, sealed));
+        .map(sealed -> secretCipher.decrypt(session, sealed));
   }
 
   @Override
   @Transactional
-  public Optional<Use> use(String hash, String nextHash, Client client) {
+  public Optional<TokenUseResult> use(String hash, String nextHash, SessionClient client) {
     return Optional.ofNullable(entities.find(RefreshTokenEntity.class, hash))
         .map(token -> used(token, nextHash, client));
   }
 
   @Override
   @Transactional
-  public void inUse(Set<UUID> sessions) {
+  public void markActive(Set<UUID> sessions) {
     entities
         .createQuery(
             "update SessionEntity s set s.usedAt = :now"
@@ -97,12 +97,12 @@ public class SessionStore implements SessionRecords {
 
   @Override
   @Transactional
-  public boolean given(String hash) {
+  public boolean wasIssued(String hash) {
     return entities.find(RefreshTokenEntity.class, hash) != null;
   }
 
   /** The row lock serializes renewals of one session. */
-  private Use used(RefreshTokenEntity token, String nextHash, Client client) {
+  private TokenUseResult used(RefreshTokenEntity token, String nextHash, SessionClient client) {
     SessionEntity session =
         entities.find(SessionEntity.class, token.session(), LockModeType.PESSIMISTIC_WRITE);
     entities.refresh(session);
@@ -120,7 +120,7 @@ public class SessionStore implements SessionRecords {
       case REPLAYED, OVER -> session.end(now);
       case AGAIN -> {}
     }
-    return new Use(known, shown);
+    return new TokenUseResult(known, shown);
   }
 
   /** Returns the database's current time, not the transaction's start time. */
@@ -136,7 +136,7 @@ public class SessionStore implements SessionRecords {
   /** Ids grow with time. */
   @Override
   @Transactional
-  public List<OwnSession> of(Identity who, @Nullable UUID before, int most) {
+  public List<OwnSession> listActive(Identity who, @Nullable UUID before, int most) {
     Instant now = now();
     return entities
         .createQuery(
@@ -147,7 +147,7 @@ public class SessionStore implements SessionRecords {
         .setParameter("person", who.name())
         .setParameter("stamp", who.stamp())
         .setParameter("now", now)
-        .setParameter("idle", idle.usedLast(now))
+        .setParameter("idle", idle.idleCutoff(now))
         .setParameter("newest", before == null)
         .setParameter("before", before == null ? new UUID(0, 0) : before)
         .setMaxResults(most)
@@ -165,7 +165,7 @@ public class SessionStore implements SessionRecords {
       return false;
     }
     found.end(now());
-    events.tell(
+    events.record(
         "access.session.revoked",
         who.actor(),
         who.name() + " ended one of their sessions",
@@ -189,7 +189,7 @@ public class SessionStore implements SessionRecords {
             "update SessionEntity s set s.endedAt = :now"
                 + " where s.endedAt is null and s.usedAt <= :idle")
         .setParameter("now", now)
-        .setParameter("idle", idle.usedLast(now))
+        .setParameter("idle", idle.idleCutoff(now))
         .executeUpdate();
   }
 
@@ -206,7 +206,7 @@ public class SessionStore implements SessionRecords {
 
   @Override
   @Transactional
-  public void forget(Instant before) {
+  public void deleteExpired(Instant before) {
     entities
         .createQuery("delete from SessionEntity s where s.ends < :before")
         .setParameter("before", before)

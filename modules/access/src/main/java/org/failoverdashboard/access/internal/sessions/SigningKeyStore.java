@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** Stores token signing keys in the control database. */
 @ApplicationScoped
-public class SigningKeyStore implements SharedKeys.Store {
+public class SigningKeyStore implements SharedSigningKeys.Store {
   /** Must differ from all other advisory lock ids in the control database. */
   private static final long LOCK = 0x746F_6B65_6E73L;
 

@@ -8,22 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Client;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.Session;
-import org.failoverdashboard.access.api.Sessions.Origin;
-import org.failoverdashboard.access.api.Sessions.ProviderLogout;
-import org.failoverdashboard.access.domain.IdleLimit;
+import org.failoverdashboard.access.api.SessionService.OidcSession;
+import org.failoverdashboard.access.api.SessionService.ProviderLogout;
+import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of sessions, and the clock of their database. */
-final class MemoryRecords implements SessionRecords {
+final class MemoryRecords implements SessionRepository {
   private record Token(UUID session, @Nullable Instant usedAt) {}
 
-  private record Kept(Begun begun, Client client, Instant usedAt) {
+  private record Kept(NewSession begun, SessionClient client, Instant usedAt) {
     Session session() {
       return begun.session();
     }
@@ -46,15 +46,15 @@ final class MemoryRecords implements SessionRecords {
   }
 
   private final Map<UUID, Kept> sessions = new HashMap<>();
-  private final Map<UUID, Origin> origins = new HashMap<>();
+  private final Map<UUID, OidcSession> origins = new HashMap<>();
   private final Map<UUID, Instant> ended = new HashMap<>();
   private final Map<String, Token> tokens = new HashMap<>();
   private final Time clock;
-  private final IdleLimit idle;
+  private final SessionIdleTimeout idle;
   private int asked;
   boolean failing;
 
-  MemoryRecords(Time clock, IdleLimit idle) {
+  MemoryRecords(Time clock, SessionIdleTimeout idle) {
     this.clock = clock;
     this.idle = idle;
   }
@@ -69,17 +69,17 @@ final class MemoryRecords implements SessionRecords {
   }
 
   @Override
-  public void begin(Begun begun, String firstHash, @Nullable Origin origin) {
-    UUID id = begun.session().id();
-    sessions.put(id, new Kept(begun, begun.client(), begun.at()));
+  public void begin(NewSession newSession, String firstHash, @Nullable OidcSession oidcSession) {
+    UUID id = newSession.session().id();
+    sessions.put(id, new Kept(newSession, newSession.client(), newSession.at()));
     tokens.put(firstHash, new Token(id, null));
-    if (origin != null) {
-      origins.put(id, origin);
+    if (oidcSession != null) {
+      origins.put(id, oidcSession);
     }
   }
 
   @Override
-  public List<Session> meant(ProviderLogout logout) {
+  public List<Session> findByLogout(ProviderLogout logout) {
     return sessions.values().stream()
         .map(Kept::session)
         .filter(session -> !ended.containsKey(session.id()))
@@ -87,20 +87,20 @@ final class MemoryRecords implements SessionRecords {
         .toList();
   }
 
-  private static boolean meant(ProviderLogout logout, @Nullable Origin origin) {
-    return origin != null
-        && origin.issuer().equals(logout.issuer())
-        && (logout.subject() == null || origin.subject().equals(logout.subject()))
-        && (logout.session() == null || logout.session().equals(origin.session()));
+  private static boolean meant(ProviderLogout logout, @Nullable OidcSession oidcSession) {
+    return oidcSession != null
+        && oidcSession.issuer().equals(logout.issuer())
+        && (logout.subject() == null || oidcSession.subject().equals(logout.subject()))
+        && (logout.session() == null || logout.session().equals(oidcSession.session()));
   }
 
   @Override
   public Optional<String> idToken(UUID session) {
-    return Optional.ofNullable(origins.get(session)).map(Origin::idToken);
+    return Optional.ofNullable(origins.get(session)).map(OidcSession::idToken);
   }
 
   @Override
-  public Optional<Use> use(String hash, String nextHash, Client client) {
+  public Optional<TokenUseResult> use(String hash, String nextHash, SessionClient client) {
     asked++;
     Instant now = clock.now();
     if (failing) {
@@ -123,18 +123,18 @@ final class MemoryRecords implements SessionRecords {
       case REPLAYED, OVER -> ended.putIfAbsent(session.id(), now);
       case AGAIN -> {}
     }
-    return Optional.of(new Use(session, shown));
+    return Optional.of(new TokenUseResult(session, shown));
   }
 
   @Override
-  public void inUse(Set<UUID> used) {
+  public void markActive(Set<UUID> used) {
     used.forEach(id ->
         sessions.computeIfPresent(
             id, (_, kept) -> new Kept(kept.begun(), kept.client(), clock.now())));
   }
 
   @Override
-  public List<OwnSession> of(Identity who, @Nullable UUID before, int most) {
+  public List<OwnSession> listActive(Identity who, @Nullable UUID before, int most) {
     return sessions.values().stream()
         .filter(kept -> isOf(who, kept.session().id()))
         .map(kept -> kept.toOwn(who.session()))
@@ -160,7 +160,7 @@ final class MemoryRecords implements SessionRecords {
 
   @Override
   public void endIdle() {
-    Instant last = idle.usedLast(clock.now());
+    Instant last = idle.idleCutoff(clock.now());
     sessions.forEach((id, kept) -> {
       if (!kept.usedAt().isAfter(last)) {
         end(id, clock.now());
@@ -169,7 +169,7 @@ final class MemoryRecords implements SessionRecords {
   }
 
   @Override
-  public boolean given(String hash) {
+  public boolean wasIssued(String hash) {
     return tokens.containsKey(hash);
   }
 
@@ -187,7 +187,7 @@ final class MemoryRecords implements SessionRecords {
   }
 
   @Override
-  public void forget(Instant before) {
+  public void deleteExpired(Instant before) {
     sessions.values().removeIf(kept -> kept.session().ends().isBefore(before));
   }
 }

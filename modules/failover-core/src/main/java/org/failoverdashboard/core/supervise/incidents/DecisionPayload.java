@@ -2,10 +2,10 @@ package org.failoverdashboard.core.supervise.incidents;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.failoverdashboard.core.api.Candidate;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.GuardVeto;
 
 /** Converts a decision, with its votes, vetoes and candidates, to an event payload. */
 public final class DecisionPayload {
@@ -20,22 +20,22 @@ public final class DecisionPayload {
             .map(vote -> Map.of("observer", vote.observer(), "diagnosis", vote.diagnosis().name()))
             .toList());
     payload.put("vetoes", decision.vetoes().stream().map(DecisionPayload::veto).toList());
-    payload.put("lifted", decision.lifted().stream().map(Veto::guard).toList());
+    payload.put("lifted", decision.lifted().stream().map(GuardVeto::guard).toList());
     payload.put(
         "candidates", decision.candidates().stream().map(DecisionPayload::candidate).toList());
-    Loss loss = decision.loss();
+    DataLoss loss = decision.loss();
     if (loss != null) {
       payload.put("loss_bytes", loss.bytes());
-      payload.put("loss", loss.sentence());
+      payload.put("loss", loss.describe());
     }
     return payload;
   }
 
-  private static Map<String, Object> veto(Veto veto) {
+  private static Map<String, Object> veto(GuardVeto veto) {
     return Map.of("guard", veto.guard(), "reason", veto.reason(), "override", veto.override());
   }
 
-  private static Map<String, Object> candidate(Candidate candidate) {
+  private static Map<String, Object> candidate(PromotionCandidate candidate) {
     Map<String, Object> told = new HashMap<>();
     told.put("node", candidate.node().name());
     told.put("position", candidate.position().toString());

@@ -6,24 +6,24 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Creates domain events and passes them to the listeners without blocking. */
 public final class EventEmitter {
   private final Consumer<DomainEvent> listeners;
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
 
-  public EventEmitter(Consumer<DomainEvent> listeners, Ids ids, Time time) {
+  public EventEmitter(Consumer<DomainEvent> listeners, IdGenerator idGenerator, Time time) {
     this.listeners = listeners;
-    this.ids = ids;
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
   public UUID newId() {
-    return ids.next();
+    return idGenerator.next();
   }
 
   long nanoTime() {
@@ -47,19 +47,19 @@ public final class EventEmitter {
   }
 
   /** Emits a fleet-wide event with the current time. */
-  public void writeOfFleet(String type, Actor actor, String reason, Map<String, Object> payload) {
-    tell(ofFleet(type, actor, reason, payload));
+  public void writeFleetEvent(String type, Actor actor, String reason, Map<String, Object> payload) {
+    publish(fleetEvent(type, actor, reason, payload));
   }
 
-  /** Creates a fleet-wide event. Store it, then pass it to {@link #tell}. */
-  public DomainEvent ofFleet(String type, Actor actor, String reason, Map<String, Object> payload) {
-    return new DomainEvent(ids.next(), "system", type, time.now(), actor, null, reason, payload);
+  /** Creates a fleet-wide event. Store it, then pass it to {@link #publish}. */
+  public DomainEvent fleetEvent(String type, Actor actor, String reason, Map<String, Object> payload) {
+    return new DomainEvent(idGenerator.next(), "system", type, time.now(), actor, null, reason, payload);
   }
 
-  /** Creates a cluster event. Store it, then pass it to {@link #tell}. */
+  /** Creates a cluster event. Store it, then pass it to {@link #publish}. */
   public DomainEvent event(
       String cluster, String type, Actor actor, String reason, Map<String, Object> payload) {
-    return event(ids.next(), cluster, type, actor, reason, payload);
+    return event(idGenerator.next(), cluster, type, actor, reason, payload);
   }
 
   /** Creates an event with a given id. An operation shares the id of its first event. */
@@ -75,7 +75,7 @@ public final class EventEmitter {
   }
 
   /** Passes an event to the listeners. The event store ignores duplicates by id. */
-  public void tell(DomainEvent event) {
+  public void publish(DomainEvent event) {
     listeners.accept(event);
   }
 
@@ -88,7 +88,7 @@ public final class EventEmitter {
       @Nullable UUID incident,
       String reason,
       Map<String, Object> payload) {
-    write(ids.next(), cluster, type, at, actor, incident, reason, payload);
+    write(idGenerator.next(), cluster, type, at, actor, incident, reason, payload);
   }
 
   /** Emits the first event of an incident, which shares the incident's id. */
@@ -112,6 +112,6 @@ public final class EventEmitter {
       String reason,
       Map<String, Object> payload) {
     String stream = DomainEvent.clusterStream(cluster);
-    tell(new DomainEvent(id, stream, type, at, actor, incident, reason, payload));
+    publish(new DomainEvent(id, stream, type, at, actor, incident, reason, payload));
   }
 }

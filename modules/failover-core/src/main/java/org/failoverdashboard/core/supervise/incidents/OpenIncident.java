@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.core.plan.Servers;
-import org.failoverdashboard.core.plan.SwitchoverReport;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -82,7 +82,7 @@ public final class OpenIncident {
    * Adds the age in ms if this instance observed the start. Measuring from a takeover would
    * understate the outage, so readers then use the event times.
    */
-  Map<String, Object> aged(Map<String, Object> payload) {
+  Map<String, Object> withElapsed(Map<String, Object> payload) {
     return with("elapsed_ms", sinceNanos, payload);
   }
 
@@ -111,7 +111,7 @@ public final class OpenIncident {
     return all;
   }
 
-  public boolean told() {
+  public boolean recorded() {
     return !told.isEmpty();
   }
 
@@ -121,21 +121,21 @@ public final class OpenIncident {
   }
 
   /** Returns whether the control database lists the incident as open. */
-  public boolean kept() {
+  public boolean stored() {
     return kept;
   }
 
-  public void keep(boolean now) {
+  public void setStored(boolean now) {
     kept = now;
   }
 
   /** Returns whether this instance must close the incident, because no other may know it. */
-  public boolean endsHere() {
+  public boolean closesLocally() {
     return endsHere;
   }
 
   /** Notes that the incident was emitted but could not be stored. */
-  public void endHere() {
+  public void markLocal() {
     endsHere = true;
   }
 
@@ -145,7 +145,7 @@ public final class OpenIncident {
   }
 
   /** Notes that the first event was emitted earlier. */
-  public void carriedOn() {
+  public void markResumed() {
     told.add(IncidentPhase.SUSPECTED);
   }
 
@@ -184,7 +184,7 @@ public final class OpenIncident {
     if (!told.add(phase)) {
       return;
     }
-    write(phase, actor, reason, aged(payload));
+    write(phase, actor, reason, withElapsed(payload));
   }
 
   /**
@@ -193,7 +193,7 @@ public final class OpenIncident {
    * @param actsIn the time until the automatic failover; empty if none will start
    */
   public void blocked(Decision decision, Optional<Duration> actsIn) {
-    List<String> guards = decision.vetoes().stream().map(Veto::guard).toList();
+    List<String> guards = decision.vetoes().stream().map(GuardVeto::guard).toList();
     Map<String, Object> payload = DecisionPayload.of(decision);
     actsIn.ifPresent(time -> payload.put("acts_in_ms", time.toMillis()));
     String by = decision.rule() + guards + actsIn.isPresent();
@@ -214,7 +214,7 @@ public final class OpenIncident {
       return;
     }
     blockedBy = by;
-    Map<String, Object> all = aged(payload);
+    Map<String, Object> all = withElapsed(payload);
     all.put("rule", rule);
     all.put("reason", reason);
     write(IncidentPhase.BLOCKED, Actor.rule(rule), reason, all);
@@ -234,12 +234,12 @@ public final class OpenIncident {
   }
 
   /** Returns a listener that records a failover's progress in this incident. */
-  public SwitchoverReport report(String of, long term) {
+  public SwitchoverListener report(String of, long term) {
     return new PhaseReport(this, of, term);
   }
 
   /** Records a failover's progress as incident events. */
-  private static final class PhaseReport implements SwitchoverReport {
+  private static final class PhaseReport implements SwitchoverListener {
     private final OpenIncident incident;
     private final EventEmitter emitter;
     private final String cluster;
@@ -255,21 +255,21 @@ public final class OpenIncident {
     }
 
     @Override
-    public void intended(Step step, Collection<Node> nodes) {
-      if (step == Step.QUIESCE) {
+    public void intended(FailoverStep step, Collection<Node> nodes) {
+      if (step == FailoverStep.QUIESCE) {
         incident.outageBegins();
       }
       step("failover.step_intended", step, names(nodes), "starting step " + step);
     }
 
     @Override
-    public void failed(Step step, Node node, String reason) {
+    public void failed(FailoverStep step, Node node, String reason) {
       step("failover.step_failed", step, List.of(node.name()), reason);
     }
 
-    private void step(String type, Step step, List<String> nodes, String reason) {
+    private void step(String type, FailoverStep step, List<String> nodes, String reason) {
       Map<String, Object> payload =
-          incident.aged(Map.of("step", step.name(), "nodes", nodes, "term", term));
+          incident.withElapsed(Map.of("step", step.name(), "nodes", nodes, "term", term));
       emitter.write(cluster, type, observer, incident.id(), reason, payload);
     }
 
@@ -288,7 +288,7 @@ public final class OpenIncident {
     }
 
     @Override
-    public void promoted(Node node, Servers.Promoted promoted, @Nullable Loss loss) {
+    public void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss) {
       Map<String, Object> payload = new HashMap<>();
       payload.put("node", node.name());
       payload.put("timeline", promoted.timeline());
@@ -298,7 +298,7 @@ public final class OpenIncident {
         if (loss.bytes() > 0 || (!loss.isAtRisk() && loss.exempt().isEmpty())) {
           payload.put("loss_bytes", loss.bytes());
         }
-        payload.put("loss", loss.sentence());
+        payload.put("loss", loss.describe());
         payload.put("loss_excluded", !loss.isAtRisk());
       }
       incident.phase(

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.supervise.orders;
 
 import java.util.UUID;
-import org.failoverdashboard.core.domain.StandbyConfig;
+import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public record ClusterSwitchover(ClusterId to, @Nullable Begun begun, boolean lat
    * @param leader the main cluster's leader, whose WAL the standby cluster must receive
    * @param before the standby cluster's previous upstream
    */
-  public record Begun(Step step, UUID incident, NodeId leader, StandbyConfig before) {
+  public record Begun(Step step, UUID incident, NodeId leader, PatroniStandbyConfig before) {
     Begun at(Step next) {
       return new Begun(next, incident, leader, before);
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Circumstances.Unfenced;
-import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.core.api.DecisionContext.Unfenced;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how an instance tracks running failovers, fencing and rejoins. */
 class WorkUnderWayTest {
-  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
-  private final Situation situation = room.situation();
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
+  private final SnapshotFactory snapshotFactory = room.situation();
   private final ClusterId cluster = room.seen.cluster().id();
   private final NodeId alpha = room.seen.node("alpha").id();
   private final NodeId beta = room.seen.node("beta").id();
@@ -28,51 +28,51 @@ class WorkUnderWayTest {
   @CsvSource({"1, 1", "2, 2", "3, 4", "4, 8", "5, 8"})
   void fenceRetriesBackOffUpToALimit(int failures, int seconds) {
     for (int failure = 0; failure < failures; failure++) {
-      situation.notFenced(beta, "permission denied");
+      snapshotFactory.notFenced(beta, "permission denied");
     }
 
-    room.passes(Duration.ofSeconds(seconds).minusNanos(1));
+    room.advance(Duration.ofSeconds(seconds).minusNanos(1));
     assertThat(unfenced()).containsExactly(new Unfenced(beta, "permission denied"));
 
-    room.passes(Duration.ofNanos(1));
+    room.advance(Duration.ofNanos(1));
     assertThat(unfenced()).isEmpty();
   }
 
   @Test
   void abandonedFailoverFreesItsSlot() {
-    for (int number = 0; number < Precedence.AT_ONCE; number++) {
-      assertThat(situation.forOthers(PrecedenceTest.cluster(number, "begun"))).isZero();
+    for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {
+      assertThat(snapshotFactory.queueDelay(FailoverQueueTest.cluster(number, "begun"))).isZero();
     }
-    Cluster next = PrecedenceTest.cluster(100, "next");
-    assertThat(situation.forOthers(next)).isPositive();
+    Cluster next = FailoverQueueTest.cluster(100, "next");
+    assertThat(snapshotFactory.queueDelay(next)).isPositive();
 
-    situation.failoverAbandoned(PrecedenceTest.cluster(0, "begun").id());
+    snapshotFactory.failoverAbandoned(FailoverQueueTest.cluster(0, "begun").id());
 
-    assertThat(situation.forOthers(next)).isZero();
+    assertThat(snapshotFactory.queueDelay(next)).isZero();
   }
 
   @ParameterizedTest(name = "begun {0}, leading {1}: {2}")
   @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
   void isActingOnlyAsLeaderWithARunningFailover(boolean begun, boolean leading, boolean acting) {
     if (begun) {
-      situation.failoverBegan(cluster);
+      snapshotFactory.failoverBegan(cluster);
     }
     room.records.own = leading ? 1 : 2;
 
-    assertThat(situation.isActing()).isEqualTo(acting);
-    assertThat(situation.isActing(cluster)).isEqualTo(acting);
-    assertThat(situation.isActing(PrecedenceTest.cluster(1, "another").id())).isFalse();
+    assertThat(snapshotFactory.isActing()).isEqualTo(acting);
+    assertThat(snapshotFactory.isActing(cluster)).isEqualTo(acting);
+    assertThat(snapshotFactory.isActing(FailoverQueueTest.cluster(1, "another").id())).isFalse();
   }
 
   @Test
   void distinguishesRecentFromLongRunningRejoins() {
-    assertThat(situation.workBegins(cluster, alpha)).isTrue();
-    room.passes(Duration.ofSeconds(3));
-    assertThat(situation.workBegins(cluster, beta)).isTrue();
-    room.passes(Duration.ofSeconds(2));
+    assertThat(snapshotFactory.tryStartRejoin(cluster, alpha)).isTrue();
+    room.advance(Duration.ofSeconds(3));
+    assertThat(snapshotFactory.tryStartRejoin(cluster, beta)).isTrue();
+    room.advance(Duration.ofSeconds(2));
 
-    assertThat(situation.workedOnSince(Duration.ofSeconds(5))).containsExactly(beta);
-    assertThat(situation.workedOnSince(Duration.ofSeconds(6))).containsOnly(alpha, beta);
+    assertThat(snapshotFactory.rejoiningSince(Duration.ofSeconds(5))).containsExactly(beta);
+    assertThat(snapshotFactory.rejoiningSince(Duration.ofSeconds(6))).containsOnly(alpha, beta);
   }
 
   @Test
@@ -82,13 +82,13 @@ class WorkUnderWayTest {
     // By its own clock it was started at the moment of its answer.
     long started = requireNonNull(standby.latest()).atNanos();
 
-    assertThat(Situation.startedAsStandbySince(standby, started - 1)).isTrue();
-    assertThat(Situation.startedAsStandbySince(standby, started)).isFalse();
-    assertThat(Situation.startedAsStandbySince(standby, null)).isFalse();
-    assertThat(Situation.startedAsStandbySince(primary, 0L)).isFalse();
+    assertThat(SnapshotFactory.startedAsStandbySince(standby, started - 1)).isTrue();
+    assertThat(SnapshotFactory.startedAsStandbySince(standby, started)).isFalse();
+    assertThat(SnapshotFactory.startedAsStandbySince(standby, null)).isFalse();
+    assertThat(SnapshotFactory.startedAsStandbySince(primary, 0L)).isFalse();
   }
 
   private List<Unfenced> unfenced() {
-    return situation.glance(room.observed()).circumstances().unfenced();
+    return snapshotFactory.localSnapshot(room.observed()).circumstances().unfenced();
   }
 }

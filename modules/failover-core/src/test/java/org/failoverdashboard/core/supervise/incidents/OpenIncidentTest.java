@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -22,17 +22,17 @@ class OpenIncidentTest {
   private static final UUID ID = new UUID(0, 8);
   private static final Actor HERE = Actor.observer("here");
 
-  private final FakeRoom room = new FakeRoom(TestCluster.dead());
+  private final SupervisorFixture room = new SupervisorFixture(TestCluster.dead());
   private final OpenIncident open =
       new OpenIncident(
           ID, "orders", "alpha", "east", OptionalLong.of(room.nanos), HERE, room.emitter());
 
   @Test
   void outageStartIsFixedOnceRecorded() {
-    room.passes(Duration.ofSeconds(20));
+    room.advance(Duration.ofSeconds(20));
     open.outageBegan(OptionalLong.empty());
     tell(IncidentPhase.QUIESCED);
-    room.passes(Duration.ofSeconds(3));
+    room.advance(Duration.ofSeconds(3));
     open.outageBegan(OptionalLong.empty());
 
     assertThat(open.withOutage("rto_ms", Map.of())).containsEntry("rto_ms", 3_000.0);
@@ -50,10 +50,10 @@ class OpenIncidentTest {
 
   @Test
   void closesLocallyOnlyIfNotStored() {
-    assertThat(open.endsHere()).isFalse();
+    assertThat(open.closesLocally()).isFalse();
 
-    open.endHere();
-    assertThat(open.endsHere()).isTrue();
+    open.markLocal();
+    assertThat(open.closesLocally()).isTrue();
   }
 
   @Test
@@ -72,7 +72,7 @@ class OpenIncidentTest {
   void isAStallOnlyIfThePrimaryResponds(Diagnosis.Kind diagnosed, @Nullable String kind) {
     open.suspected(new Diagnosis(diagnosed, room.seen.cluster().primary(), "evidence"));
 
-    assertThat(room.told.getFirst().payload().get("kind")).isEqualTo(kind);
+    assertThat(room.events.getFirst().payload().get("kind")).isEqualTo(kind);
   }
 
   @Test
@@ -82,7 +82,7 @@ class OpenIncidentTest {
     open.blocked("suspended", "the control database is down", Map.of());
 
     assertThat(open.isBlocked()).isTrue();
-    assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.blocked");
+    assertThat(room.eventTypes()).containsExactly("incident.suspected", "incident.blocked");
   }
 
   /** The store takes each id once. */
@@ -91,7 +91,7 @@ class OpenIncidentTest {
     tell(IncidentPhase.ORDERED);
     tell(IncidentPhase.QUIESCED);
 
-    assertThat(room.told).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();
+    assertThat(room.events).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();
   }
 
   private void tell(IncidentPhase phase) {

@@ -44,7 +44,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   /** The standby cluster took 20 s to stream from alpha, in which clients still wrote. */
   @Test
   void measuresTheOutageFromDemotionToWritable() throws InterruptedException {
-    room.passes(Duration.ofSeconds(-80)); // so that alpha is seen demoted when it is
+    room.advance(Duration.ofSeconds(-80)); // so that alpha is seen demoted when it is
     upon.put(AIM, () -> west.streams("delta", 1000, 1, "vip"));
     time.after(20, () -> west.streams("delta", 1000, 1, "alpha"));
     upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
@@ -61,7 +61,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   @Test
   void needsAnOperatorIfNotWritableAfterAnHour() throws InterruptedException {
     upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
-    time.after(1, () -> room.passes(Duration.ofHours(1)));
+    time.after(1, () -> room.advance(Duration.ofHours(1)));
 
     carryOut(null);
 

@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
-import org.failoverdashboard.core.domain.StandbyConfig;
-import org.failoverdashboard.core.plan.Patience;
+import org.failoverdashboard.core.domain.PatroniStandbyConfig;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.FakeRoom;
-import org.failoverdashboard.core.supervise.Means;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
+import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -29,9 +29,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Alpha leads the main cluster, delta its standby cluster; the Patroni of both is played here. */
-abstract class TwoClusters implements Patroni {
+abstract class TwoClusters implements PatroniClient {
   private static final ClusterId WEST = new ClusterId(new UUID(0, 2));
-  private static final StandbyConfig BEFORE = new StandbyConfig("vip", "5432", "away");
+  private static final PatroniStandbyConfig BEFORE = new PatroniStandbyConfig("vip", "5432", "away");
 
   static final String AIM =
       "west {standby_cluster={host=alpha, port=5432, primary_slot_name=null}}";
@@ -51,14 +51,14 @@ abstract class TwoClusters implements Patroni {
           .without("alpha", "beta", "gamma")
           .published("delta")
           .streams("delta", 1000, 1, "vip");
-  final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
   final List<String> told = new ArrayList<>();
   boolean received = true;
   boolean paused;
   boolean late;
   String mainLeader = "alpha";
   boolean mainSilent;
-  final Meanwhile time = new Meanwhile(room);
+  final ScriptedClock time = new ScriptedClock(room);
 
   /** What is otherwise than usual once Patroni was told that. */
   final Map<String, Runnable> upon = new HashMap<>();
@@ -73,12 +73,12 @@ abstract class TwoClusters implements Patroni {
   }
 
   @Override
-  public boolean decides(ClusterId cluster) {
+  public boolean manages(ClusterId cluster) {
     return true;
   }
 
   @Override
-  public PatroniCluster look(Cluster cluster) {
+  public PatroniCluster status(Cluster cluster) {
     boolean away = isWest(cluster);
     String leader = away ? "delta" : mainLeader;
     String role = away ? "standby_leader" : "leader";
@@ -91,8 +91,8 @@ abstract class TwoClusters implements Patroni {
   }
 
   @Override
-  public Answer order(
-      Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target) {
+  public PatroniResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
     throw new AssertionError("it is told by its configuration");
   }
 
@@ -109,13 +109,13 @@ abstract class TwoClusters implements Patroni {
 
   /** As Patroni does what it is told, at once. */
   @Override
-  public Answer change(Cluster cluster, @Nullable Node first, Map<String, Object> config) {
+  public PatroniResponse patchConfig(Cluster cluster, @Nullable Node first, Map<String, Object> config) {
     assertThat(first).isNotNull();
     String what = (isWest(cluster) ? "west " : "main ") + new TreeMap<>(config);
     List<Duration> inVain = notTaken.get(what);
     if (inVain != null) {
       inVain.add(time.waited());
-      return new Answer(false, false, "no answer");
+      return new PatroniResponse(false, false, "no answer");
     }
     told.add(what);
     switch (what) {
@@ -133,15 +133,15 @@ abstract class TwoClusters implements Patroni {
     }
     upon.getOrDefault(what, () -> {}).run();
     boolean both =
-        room.seen.observations().node(room.seen.node("alpha").id()).orElseThrow().takesWrites()
-            && west.observations().nodes().getFirst().takesWrites();
+        room.seen.observations().node(room.seen.node("alpha").id()).orElseThrow().acceptsWrites()
+            && west.observations().nodes().getFirst().acceptsWrites();
     assertThat(both).as("both take writes").isFalse();
-    return new Answer(true, true, "");
+    return new PatroniResponse(true, true, "");
   }
 
   void carryOut(@Nullable Step recorded) throws InterruptedException {
-    Means means =
-        new Means(
+    SupervisorContext supervisorContext =
+        new SupervisorContext(
             room,
             room.records,
             room.records,
@@ -149,28 +149,28 @@ abstract class TwoClusters implements Patroni {
             room,
             room.emitter(),
             time,
-            Patience.DEFAULT,
+            StepTimeouts.DEFAULT,
             this,
-            Means.ErrorListener.NONE);
+            SupervisorContext.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
-    ClusterSupervisor supervisor = room.supervisor(means);
-    supervisor.carryOut(
-        new PlacedOrder(
+    ClusterSupervisor supervisor = room.supervisor(supervisorContext);
+    supervisor.submit(
+        new PendingOperation(
             new UUID(0, 7),
             room.seen.cluster().id(),
-            PlacedOrder.Kind.SWITCHOVER,
+            PendingOperation.Kind.SWITCHOVER,
             null,
             Set.of(),
             Actor.person("admin"),
             "why",
             false,
             new ClusterSwitchover(WEST, begun, late)));
-    supervisor.consider();
+    supervisor.evaluate();
     assertThat(room.servers.log).isEmpty();
   }
 
   Map<String, Object> payloadOf(String type) {
-    assertThat(room.toldTypes()).containsOnlyOnce(type);
-    return room.told.get(room.toldTypes().indexOf(type)).payload();
+    assertThat(room.eventTypes()).containsOnlyOnce(type);
+    return room.events.get(room.eventTypes().indexOf(type)).payload();
   }
 }

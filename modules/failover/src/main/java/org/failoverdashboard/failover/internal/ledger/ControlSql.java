@@ -24,14 +24,14 @@ public final class ControlSql {
   }
 
   @FunctionalInterface
-  public interface Question<T extends @Nullable Object> {
+  public interface ControlQuery<T extends @Nullable Object> {
     T ask() throws SQLException;
   }
 
   /** Runs a query, and translates an SQL error to an unchecked exception. */
-  public static <T extends @Nullable Object> T asking(Question<T> question) {
+  public static <T extends @Nullable Object> T unchecked(ControlQuery<T> controlQuery) {
     try {
-      return question.ask();
+      return controlQuery.ask();
     } catch (SQLException failure) {
       throw unavailable(failure);
     }
@@ -43,7 +43,7 @@ public final class ControlSql {
       return new ControlDatabaseException(
           "The control database is unavailable. Try again later.", failure);
     }
-    String refusal = Sql.why(failure);
+    String refusal = Sql.errorSummary(failure);
     return new ControlDatabaseException(
         "The control database rejected the request: " + refusal, failure);
   }
@@ -67,7 +67,7 @@ public final class ControlSql {
   }
 
   /** The sender, idempotency key and digest of a request. */
-  public record Sent(Actor by, @Nullable String key, String digest) {}
+  public record IdempotentRequest(Actor by, @Nullable String key, String digest) {}
 
   private record Before(UUID id, String digest) {}
 
@@ -77,9 +77,9 @@ public final class ControlSql {
    * @param table whose requests have keys
    * @throws InventoryConflictException when the key was used for another request
    */
-  public static @Nullable UUID recorded(Connection connection, String table, Sent sent)
+  public static @Nullable UUID findByIdempotencyKey(Connection connection, String table, IdempotentRequest idempotentRequest)
       throws SQLException {
-    if (sent.key() == null) {
+    if (idempotentRequest.key() == null) {
       return null;
     }
     Before before =
@@ -89,9 +89,9 @@ public final class ControlSql {
                 + table
                 + " where ordered_by = ? and idempotency_key = ?",
             row -> new Before(row.getObject(1, UUID.class), row.getString(2)),
-            sent.by().name(),
-            sent.key());
-    if (before != null && !before.digest().equals(sent.digest())) {
+            idempotentRequest.by().name(),
+            idempotentRequest.key());
+    if (before != null && !before.digest().equals(idempotentRequest.digest())) {
       throw new InventoryConflictException(
           "Idempotency-Key", "This key was used for another request. Use a new key.");
     }

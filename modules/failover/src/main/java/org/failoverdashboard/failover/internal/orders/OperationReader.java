@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.internal.ledger.OrderRows;
+import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ public final class OperationReader {
         cross join lateral (select handed_over and operation.ended_at is null
                               and %1$s <= clock_timestamp()) handed(lost)
       """
-          .formatted(OrderRows.UNTIL);
+          .formatted(PendingOperationStore.UNTIL);
 
   private static final String STEPS =
       """

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Loss;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
-import org.failoverdashboard.failover.internal.ledger.ControlSql.Sent;
-import org.failoverdashboard.failover.internal.ledger.OrderRows;
+import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -51,7 +51,7 @@ public final class OperationStore {
         and case when failover.id is null then %s > clock_timestamp()
                  else failover.state = 'RUNNING' end
       """
-          .formatted(OrderRows.UNTIL);
+          .formatted(PendingOperationStore.UNTIL);
 
   /** An adoption is accepted during a failover, whose chosen node may be down. */
   private static final String BUSY_FOR_ADOPTION = BUSY + " and failover.id is null";
@@ -100,10 +100,10 @@ public final class OperationStore {
    */
   record Risk(@Nullable Long bytes, String sentence) {
     static Risk of(Decision decision) {
-      Loss loss = decision.loss();
+      DataLoss loss = decision.loss();
       return loss == null
           ? new Risk(null, "the possible data loss is unknown")
-          : new Risk(loss.bytes(), loss.sentence());
+          : new Risk(loss.bytes(), loss.describe());
     }
   }
 
@@ -147,15 +147,15 @@ public final class OperationStore {
    */
   @Nullable UUID recorded(Actor by, String key, String digest) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return ControlSql.recorded(connection, TABLE, new Sent(by, key, digest));
+      return ControlSql.findByIdempotencyKey(connection, TABLE, new IdempotentRequest(by, key, digest));
     }
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     UUID cluster = entry.cluster().id().value();
     Sql.call(connection, LOCK, cluster);
-    Sent sent = new Sent(entry.by(), entry.key(), entry.digest());
-    UUID before = ControlSql.recorded(connection, TABLE, sent);
+    IdempotentRequest idempotentRequest = new IdempotentRequest(entry.by(), entry.key(), entry.digest());
+    UUID before = ControlSql.findByIdempotencyKey(connection, TABLE, idempotentRequest);
     if (before != null) {
       return before;
     }

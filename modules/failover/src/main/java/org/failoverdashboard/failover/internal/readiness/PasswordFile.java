@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 

@@ -57,7 +57,7 @@ record ServerCertificate(Instant end, boolean named) {
       throws IOException, GeneralSecurityException {
     HostPort address = node.address();
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, new TrustManager[] {new Anybody()}, new SecureRandom());
+    context.init(null, new TrustManager[] {new AcceptAllTrustManager()}, new SecureRandom());
     try (SSLSocket encrypted =
         (SSLSocket)
             context.getSocketFactory().createSocket(plain, address.host(), address.port(), true)) {
@@ -73,7 +73,7 @@ record ServerCertificate(Instant end, boolean named) {
     }
   }
 
-  private static final class Anybody implements X509TrustManager {
+  private static final class AcceptAllTrustManager implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}
 

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.readiness.Inspection;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -35,34 +35,34 @@ final class ServerInspector {
   private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
 
   private final NodeConnections connections;
-  private final ClusterWatches watches;
-  private final UnloggedTables unlogged;
-  private final SettingTrials settings;
+  private final MonitoringService watches;
+  private final UnloggedTableFinder unlogged;
+  private final AlterSystemCheck settings;
   private final Time time;
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
   ServerInspector(
-      NodeConnections connections, ClusterWatches watches, ThreadFactory threads, Time time) {
+      NodeConnections connections, MonitoringService watches, ThreadFactory threads, Time time) {
     this.connections = connections;
     this.watches = watches;
-    this.unlogged = new UnloggedTables(connections, threads, time);
-    this.settings = new SettingTrials(connections, time);
+    this.unlogged = new UnloggedTableFinder(connections, threads, time);
+    this.settings = new AlterSystemCheck(connections, time);
     this.time = time;
   }
 
   /**
    * Inspects a node. Retries once if it responds to monitoring; otherwise uses the short timeout.
    */
-  Inspection inspect(Node node, ClusterObserved seen) {
-    if (isAway(node, seen)) {
+  ServerInspection inspect(Node node, ClusterObserved seen) {
+    if (isUnavailable(node, seen)) {
       return inspect(node, QUICK_ANSWER);
     }
-    Inspection found = inspect(node, ANSWER);
-    return found.unanswered() && !isAway(node, seen) ? inspect(node, ANSWER) : found;
+    ServerInspection found = inspect(node, ANSWER);
+    return found.unanswered() && !isUnavailable(node, seen) ? inspect(node, ANSWER) : found;
   }
 
   /** Inspects with the short timeout, and skips a node that is known to have failed. */
-  Inspection inspectQuickly(Node node, ClusterObserved seen) {
+  ServerInspection inspectQuickly(Node node, ClusterObserved seen) {
     return seen.observations()
         .node(node.id())
         .flatMap(NodeObservations::failure)
@@ -71,16 +71,16 @@ final class ServerInspector {
   }
 
   /** Tests ALTER SYSTEM on these servers; returns whether any result changed. */
-  boolean trySettings(List<Inspection> servers, Duration maxAge) {
+  boolean testAlterSystem(List<ServerInspection> servers, Duration maxAge) {
     boolean changed = false;
-    for (Inspection server : servers) {
-      changed |= settings.tend(server, maxAge);
+    for (ServerInspection server : servers) {
+      changed |= settings.runIfDue(server, maxAge);
     }
     return changed;
   }
 
   /** Returns the nodes that do not respond to monitoring. */
-  static Set<NodeId> away(ClusterObserved seen) {
+  static Set<NodeId> unavailableNodes(ClusterObserved seen) {
     return seen.observations().nodes().stream()
         .filter(node -> node.current().isEmpty())
         .map(node -> node.node().id())
@@ -88,15 +88,15 @@ final class ServerInspector {
   }
 
   /** Uses the latest state, because the node may have failed during the inspection. */
-  private boolean isAway(Node node, ClusterObserved seen) {
-    return away(watches.cluster(seen.observations().cluster().id()).orElse(seen))
+  private boolean isUnavailable(Node node, ClusterObserved seen) {
+    return unavailableNodes(watches.cluster(seen.observations().cluster().id()).orElse(seen))
         .contains(node.id());
   }
 
-  private Inspection inspect(Node node, Duration patience) {
+  private ServerInspection inspect(Node node, Duration patience) {
     try {
-      Inspection found =
-          connections.afresh(node, patience, session -> ReadinessQuestions.ask(session, node));
+      ServerInspection found =
+          connections.withNewConnection(node, patience, session -> ReadinessQueries.ask(session, node));
       List<Fact> onlyThere = found.inRecovery() ? List.of() : unlogged.of(node);
       return found.and(certificate(node)).and(onlyThere).and(settings.of(node));
     } catch (SQLException refused) {
@@ -106,8 +106,8 @@ final class ServerInspector {
     }
   }
 
-  private static Inspection refused(Node node, String sqlState, String message) {
-    return new Inspection(node, new Inspection.Refusal(sqlState, message), List.of(), List.of());
+  private static ServerInspection refused(Node node, String sqlState, String message) {
+    return new ServerInspection(node, new ServerInspection.Refusal(sqlState, message), List.of(), List.of());
   }
 
   /** Asked now and then: certificates last for months. */

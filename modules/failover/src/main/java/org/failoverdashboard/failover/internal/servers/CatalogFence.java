@@ -8,23 +8,23 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.core.domain.WaitForNobody;
-import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.core.plan.Servers.Retired;
+import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations.PermanentFenceResult;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the role, database and subscription settings that bypass the {@link Fence} of a replaced
+ * Removes the role, database and subscription settings that bypass the {@link ConfigurationFence} of a replaced
  * primary. Only a rejoin reverts these catalog changes.
  */
 final class CatalogFence {
   /** Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}. */
   static final String STARTED_OPEN =
       "select name from (%s) started where setting in ('off', 'local')"
-          .formatted(ServerSettings.OF_COMMAND_LINE);
+          .formatted(ServerSettingsSql.OF_COMMAND_LINE);
 
   /**
    * Selects statement timeouts, which would let a waiting {@code COMMIT PREPARED} return
@@ -53,7 +53,7 @@ final class CatalogFence {
       union all select null, remedy from (%s) timeouts
       """
           .formatted(
-              ServerSettings.OF_OWNERS, STARTED_OPEN, WaitForNobody.EVERY_SUBSCRIPTION, TIMEOUTS);
+              ServerSettingsSql.OF_OWNERS, STARTED_OPEN, FencingStandbyNames.EVERY_SUBSCRIPTION, TIMEOUTS);
 
   /**
    * @param database in which it has to be made; null for any
@@ -76,14 +76,14 @@ final class CatalogFence {
    *
    * @param ended the number of sessions already terminated
    */
-  Retired complete(Node node, int ended) throws ServerException {
+  PermanentFenceResult complete(Node node, int ended) throws NodeOperationException {
     List<String> closed = new ArrayList<>();
     List<String> open = new ArrayList<>();
     for (Change change : sql.on(node, CatalogFence::changes)) {
       (changed(node, change) ? closed : open).add(change.words());
     }
-    return new Retired(
-        closed.isEmpty() ? ended : ended + sql.on(node, Fence::endSessions),
+    return new PermanentFenceResult(
+        closed.isEmpty() ? ended : ended + sql.on(node, ConfigurationFence::endSessions),
         List.copyOf(closed),
         List.copyOf(open));
   }
@@ -104,7 +104,7 @@ final class CatalogFence {
     String database = change.database();
     try {
       return database == null ? sql.on(node, work) : sql.in(database, node, work);
-    } catch (ServerException notThere) {
+    } catch (NodeOperationException notThere) {
       return false;
     }
   }
@@ -114,8 +114,8 @@ final class CatalogFence {
    * suspended.
    */
   private static boolean changed(Connection connection, String change) throws SQLException {
-    String names = Fence.settings(connection).names();
-    if (names == null || !WaitForNobody.isIn(names)) {
+    String names = ConfigurationFence.settings(connection).names();
+    if (names == null || !FencingStandbyNames.isFencingValue(names)) {
       return false;
     }
     connection.setAutoCommit(false);

@@ -40,7 +40,7 @@ final class CommitProbe {
   private static final String CANCELLED = "57014";
 
   /** The result of a test commit. */
-  enum Tried {
+  enum CommitOutcome {
     /** It was not acknowledged. */
     HELD,
     ACKNOWLEDGED,
@@ -61,22 +61,22 @@ final class CommitProbe {
    *
    * @param level its {@code synchronous_commit}
    */
-  static Tried tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
+  static CommitOutcome tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("set statement_timeout = " + atMost.toMillis());
-      Tried tried = tryCommit(statement, COMMIT.replace("{level}", level));
+      CommitOutcome commitOutcome = tryCommit(statement, COMMIT.replace("{level}", level));
       statement.execute("set statement_timeout = 0");
-      return tried;
+      return commitOutcome;
     }
   }
 
-  private static Tried tryCommit(Statement statement, String commit) throws SQLException {
+  private static CommitOutcome tryCommit(Statement statement, String commit) throws SQLException {
     try {
       statement.execute(commit);
-      return statement.getWarnings() == null ? Tried.ACKNOWLEDGED : Tried.HELD;
+      return statement.getWarnings() == null ? CommitOutcome.ACKNOWLEDGED : CommitOutcome.HELD;
     } catch (SQLException failure) {
       if (CANCELLED.equals(failure.getSQLState())) {
-        return Tried.UNKNOWN;
+        return CommitOutcome.UNKNOWN;
       }
       throw failure;
     }

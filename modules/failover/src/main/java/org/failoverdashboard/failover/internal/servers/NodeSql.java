@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/** Runs SQL on a node in few round trips, and converts failures to {@link ServerException}. */
+/** Runs SQL on a node in few round trips, and converts failures to {@link NodeOperationException}. */
 public final class NodeSql {
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
@@ -38,25 +38,25 @@ public final class NodeSql {
     this.gone = gone;
   }
 
-  <T> T on(Node node, NodeConnections.Work<T> work) throws ServerException {
+  <T> T on(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
     return on(node, ANSWER, work);
   }
 
-  <T> T on(Node node, Duration timeout, NodeConnections.Work<T> work) throws ServerException {
-    return told(node, () -> connections.with(node, timeout, work));
+  <T> T on(Node node, Duration timeout, NodeConnections.Work<T> work) throws NodeOperationException {
+    return translateErrors(node, () -> connections.with(node, timeout, work));
   }
 
   /**
    * Uses a separate connection, because the control connection may be waiting for a commit that
    * depends on this work.
    */
-  <T> T beside(Node node, NodeConnections.Work<T> work) throws ServerException {
-    return told(node, () -> connections.afresh(node, ANSWER, work));
+  <T> T onNewConnection(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
+    return translateErrors(node, () -> connections.withNewConnection(node, ANSWER, work));
   }
 
   /** Runs the work in the given database. */
-  <T> T in(String database, Node node, NodeConnections.Work<T> work) throws ServerException {
-    return told(node, () -> connections.in(database, node, ANSWER, work));
+  <T> T in(String database, Node node, NodeConnections.Work<T> work) throws NodeOperationException {
+    return translateErrors(node, () -> connections.inDatabase(database, node, ANSWER, work));
   }
 
   @FunctionalInterface
@@ -64,7 +64,7 @@ public final class NodeSql {
     T ask() throws SQLException;
   }
 
-  private <T> T told(Node node, Asking<T> asking) throws ServerException {
+  private <T> T translateErrors(Node node, Asking<T> asking) throws NodeOperationException {
     try {
       return asking.ask();
     } catch (SQLException failure) {
@@ -72,7 +72,7 @@ public final class NodeSql {
           failure.getCause() instanceof SocketTimeoutException
               ? "the server did not respond in time (check its disk, load and network)"
               : failure.getMessage();
-      throw new ServerException(gone.test(node), node.name() + ": " + cause, failure);
+      throw new NodeOperationException(gone.test(node), node.name() + ": " + cause, failure);
     }
   }
 

@@ -69,11 +69,11 @@ public final class RejoinCommand {
   }
 
   /** Whether the template passes the standby's application name. */
-  public static boolean isToldNames(String template) {
+  public static boolean usesApplicationName(String template) {
     return template.contains(STANDBY_NAME);
   }
 
-  List<String> words(Cluster cluster, Node node, Node primary, String applicationName) {
+  List<String> arguments(Cluster cluster, Node node, Node primary, String applicationName) {
     boolean plain = PLAIN.matcher(applicationName).matches();
     Map<String, String> values =
         Map.of(
@@ -108,7 +108,7 @@ public final class RejoinCommand {
       throws InterruptedException {
     try {
       Process process =
-          new ProcessBuilder(words(cluster, node, primary, applicationName))
+          new ProcessBuilder(arguments(cluster, node, primary, applicationName))
               .redirectErrorStream(true)
               .start();
       process.getOutputStream().close();

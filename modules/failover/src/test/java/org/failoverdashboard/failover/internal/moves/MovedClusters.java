@@ -15,28 +15,28 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.domain.StormBrake;
-import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.core.supervise.fleet.FleetBrake;
-import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.Patroni;
-import org.failoverdashboard.failover.api.MoveService;
-import org.failoverdashboard.failover.api.MoveService.Foreseen;
+import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
-import org.failoverdashboard.failover.internal.Lookout;
+import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.PassingTime;
-import org.failoverdashboard.failover.internal.observers.Votes;
+import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
-import org.failoverdashboard.failover.internal.orders.OrderCheck;
-import org.failoverdashboard.failover.internal.orders.RecordedOrders;
+import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -96,8 +96,8 @@ abstract class MovedClusters extends ThreeClusters {
   String deleted = "";
 
   final PassingTime time = new PassingTime();
-  RegionMoves moves;
-  MoveSchedule schedule;
+  DefaultRegionMoveService moves;
+  RegionMoveExecutor schedule;
 
   @BeforeEach
   void allDoWell() {
@@ -137,7 +137,7 @@ abstract class MovedClusters extends ThreeClusters {
     for (int number = 1; number <= 3; number++) {
       primary(number, away(number));
     }
-    schedule.tend();
+    schedule.reconcile();
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
   }
 
@@ -151,20 +151,20 @@ abstract class MovedClusters extends ThreeClusters {
     return moves.begin(request(kind), ANN, Set.of("ann"), null);
   }
 
-  List<Foreseen> foresee(Kind kind) {
-    return moves.foresee(request(kind));
+  List<ClusterMovePreview> foresee(Kind kind) {
+    return moves.preview(request(kind));
   }
 
-  List<Foreseen> foresee(Kind kind, String region) {
-    return moves.foresee(request(kind, region));
+  List<ClusterMovePreview> foresee(Kind kind, String region) {
+    return moves.preview(request(kind, region));
   }
 
-  static MoveService.Request request(Kind kind) {
+  static RegionMoveService.Request request(Kind kind) {
     return request(kind, "eu");
   }
 
-  static MoveService.Request request(Kind kind, String region) {
-    return new MoveService.Request(kind, region, false, "new racks");
+  static RegionMoveService.Request request(Kind kind, String region) {
+    return new RegionMoveService.Request(kind, region, false, "new racks");
   }
 
   /**
@@ -204,20 +204,20 @@ abstract class MovedClusters extends ThreeClusters {
     UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
     EventEmitter emitter = new EventEmitter(event -> {}, ids, new SystemTime());
     Inventory inventory = new Known();
-    Lookout watching = () -> IntStream.rangeClosed(1, 3).mapToObj(this::seen).toList();
-    StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
-    Situation situation =
-        new Situation(
+    FakeLeaderInstance watching = () -> IntStream.rangeClosed(1, 3).mapToObj(this::seen).toList();
+    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    SnapshotFactory snapshotFactory =
+        new SnapshotFactory(
             watching,
             new ReadyDatabase(),
             watching,
-            new Votes(database, "here"),
-            new FleetBrake(brake, inventory::regions, watching, emitter, ANN, time),
+            new JdbcVoteStore(database, "here"),
+            new FailoverCircuitBreaker(brake, inventory::regions, watching, emitter, ANN, time),
             time);
-    RecordedOrders orders =
-        new RecordedOrders(
+    DefaultOperationService orders =
+        new DefaultOperationService(
             inventory,
-            new OrderCheck(Set.of()),
+            new OperationValidator(Set.of()),
             (_, _, _, _) -> {
               throw new AssertionError("no second person has to agree");
             },
@@ -227,11 +227,11 @@ abstract class MovedClusters extends ThreeClusters {
             ids,
             () -> {});
     moves =
-        new RegionMoves(
-            inventory, watching, situation, Preflight.NONE, new Away(), store, emitter, ids);
+        new DefaultRegionMoveService(
+            inventory, watching, snapshotFactory, PreflightChecks.NONE, new Away(), store, emitter, ids);
     schedule =
-        new MoveSchedule(
-            moves, store, orders, inventory, watching, situation, Preflight.NONE, watching);
+        new RegionMoveExecutor(
+            moves, store, orders, inventory, watching, snapshotFactory, PreflightChecks.NONE, watching);
   }
 
   private ClusterObserved seen(int number) {
@@ -254,7 +254,7 @@ abstract class MovedClusters extends ThreeClusters {
     boolean lost = silent.contains(primary.value());
     Diagnosis.Kind kind =
         degraded.contains(cluster.id()) ? Diagnosis.Kind.DEGRADED : Diagnosis.Kind.HEALTHY;
-    return Lookout.seen(
+    return FakeLeaderInstance.seen(
         cluster,
         lost ? Diagnosis.Kind.PRIMARY_DEAD : kind,
         node -> seen(node, node.id().equals(primary), lost));
@@ -262,13 +262,13 @@ abstract class MovedClusters extends ThreeClusters {
 
   private Node declared(String region, int number, UUID id) {
     HostPort address = new HostPort(sharing ? region : region + number, 5432);
-    return Nodes.node(id, region + number, region, address);
+    return NodeFixtures.node(id, region + number, region, address);
   }
 
   private NodeObservations seen(Node node, boolean primary, boolean lost) {
     Lsn position = new Lsn(WRITTEN - lags.getOrDefault(node.id().value(), 0L));
     ServerState state =
-        Lookout.state(
+        FakeLeaderInstance.state(
             !primary,
             1,
             position,
@@ -289,20 +289,20 @@ abstract class MovedClusters extends ThreeClusters {
   }
 
   /** It decides about some clusters, and does not answer. */
-  private final class Away implements Patroni {
+  private final class Away implements PatroniClient {
     @Override
-    public boolean decides(ClusterId cluster) {
+    public boolean manages(ClusterId cluster) {
       return atPatroni.contains(cluster);
     }
 
     @Override
-    public PatroniCluster look(Cluster cluster) {
-      return PatroniCluster.silent("it is away");
+    public PatroniCluster status(Cluster cluster) {
+      return PatroniCluster.unresponsive("it is away");
     }
 
     @Override
-    public Answer order(
-        Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target) {
+    public PatroniResponse changeLeader(
+        Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
       throw new AssertionError("nothing is carried out here");
     }
   }

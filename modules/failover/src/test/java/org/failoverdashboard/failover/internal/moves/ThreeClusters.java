@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.failover.api.RegionMove.State;
-import org.failoverdashboard.failover.internal.moves.MoveStore.Stored;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -22,14 +22,14 @@ abstract class ThreeClusters {
   static final Actor ANN = Actor.person("ann");
 
   PGSimpleDataSource database;
-  MoveStore store;
+  RegionMoveStore store;
   private ControlPostgres control;
 
   @BeforeAll
   void start(@TempDir Path directory) {
     control = new ControlPostgres(directory);
     database = control.dataSource();
-    store = new MoveStore(database, (_, _) -> {});
+    store = new RegionMoveStore(database, (_, _) -> {});
   }
 
   @AfterAll
@@ -53,7 +53,7 @@ abstract class ThreeClusters {
   }
 
   Stored move(UUID id) throws SQLException {
-    return store.read(MoveStore.ONE, id).getFirst();
+    return store.read(RegionMoveStore.ONE, id).getFirst();
   }
 
   List<State> states(UUID id) throws SQLException {

@@ -13,25 +13,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.domain.StormBrake;
-import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.core.supervise.fleet.FleetBrake;
-import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.Patroni;
-import org.failoverdashboard.failover.api.Appointment;
-import org.failoverdashboard.failover.api.Authority;
+import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.domain.Due;
-import org.failoverdashboard.failover.internal.LedCluster;
-import org.failoverdashboard.failover.internal.Lookout;
+import org.failoverdashboard.failover.domain.ScheduleDecision;
+import org.failoverdashboard.failover.internal.LeaderClusterFixture;
+import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.PassingTime;
-import org.failoverdashboard.failover.internal.observers.Votes;
+import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -39,7 +39,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
-import org.failoverdashboard.monitoring.api.observations.Writes;
+import org.failoverdashboard.monitoring.api.observations.WriteStatus;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -54,7 +54,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests scheduled switchovers. */
-class AppointmentsIT extends LedCluster {
+class AppointmentsIT extends LeaderClusterFixture {
   private final PassingTime time = new PassingTime();
   private List<ClusterObserved> watched = List.of();
 
@@ -67,114 +67,114 @@ class AppointmentsIT extends LedCluster {
 
   @Test
   void submitsOnceWithinTheWindow() throws SQLException {
-    AppointmentStore store = new AppointmentStore(database, history);
+    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(database, history);
     UUID early = appointment(store, 10, 20);
-    assertThat(store.read(AppointmentStore.OPEN).getFirst().window()).isEqualTo(Due.Window.AHEAD);
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window()).isEqualTo(ScheduleDecision.Window.AHEAD);
     assertThatThrownBy(() -> keep(early)).isInstanceOf(InventoryConflictException.class);
 
     control.execute("update appointment set begins_at = clock_timestamp() - interval '1 s'");
-    assertThat(store.read(AppointmentStore.OPEN).getFirst().window()).isEqualTo(Due.Window.OPEN);
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window()).isEqualTo(ScheduleDecision.Window.OPEN);
     UUID order = keep(early);
 
     assertThat(keep(early)).as("by another leader, who saw it open").isEqualTo(order);
-    assertThat(store.read(AppointmentStore.OPEN)).isEmpty();
-    assertThat(store.read(AppointmentStore.ONE, early).getFirst().appointment().operation())
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN)).isEmpty();
+    assertThat(store.read(ScheduledSwitchoverStore.ONE, early).getFirst().appointment().operation())
         .isEqualTo(order);
-    assertThat(store.callOff(early, "too late", told())).isFalse();
+    assertThat(store.cancel(early, "too late", told())).isFalse();
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
 
     UUID late = appointment(store, -10, 0);
-    assertThat(store.read(AppointmentStore.OPEN).getFirst().window()).isEqualTo(Due.Window.OVER);
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window()).isEqualTo(ScheduleDecision.Window.OVER);
     assertThatThrownBy(() -> keep(late)).isInstanceOf(InventoryConflictException.class);
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(order);
   }
 
   @Test
   void staleReadDoesNotSubmitACanceledSwitchover() throws SQLException {
-    AppointmentStore store = new AppointmentStore(database, history);
+    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(database, history);
     UUID id = appointment(store, -1, 20);
     assertThatThrownBy(() -> appointment(store, 30, 40))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("is already scheduled");
 
-    assertThat(store.callOff(id, "no kernel yet", told())).isTrue();
+    assertThat(store.cancel(id, "no kernel yet", told())).isTrue();
 
     assertThatThrownBy(() -> keep(id)).isInstanceOf(InventoryConflictException.class);
     assertThat(orders().page(null, 10)).isEmpty();
   }
 
   @Test
-  void retriesARefusalWithinTheWindow() throws SQLException, LedgerException {
-    StoredAppointments appointments = appointments((_, _) -> true);
-    UUID id = appointment(new AppointmentStore(database, history), -1, 20);
-    appointments.tend();
-    assertThat(state(appointments, id)).isEqualTo(Appointment.State.KEPT);
+  void retriesARefusalWithinTheWindow() throws SQLException, FailoverLogException {
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    appointments.reconcile();
+    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     lease.renew();
-    ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
+    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
 
-    appointments.tend();
-    assertThat(state(appointments, id)).isEqualTo(Appointment.State.TO_COME);
-    assertThat(ledger().ordered()).as("not every second").isEmpty();
+    appointments.reconcile();
+    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
+    assertThat(ledger().pendingOperations()).as("not every second").isEmpty();
 
     time.passed = time.passed.plusSeconds(30);
-    appointments.tend();
-    UUID again = ledger().ordered().getFirst().id();
-    assertThat(appointments.appointment(id).orElseThrow().operation()).isEqualTo(again);
+    appointments.reconcile();
+    UUID again = ledger().pendingOperations().getFirst().id();
+    assertThat(appointments.find(id).orElseThrow().operation()).isEqualTo(again);
     complete(claim(again));
-    appointments.tend();
-    assertThat(state(appointments, id)).as("carried out once").isEqualTo(Appointment.State.KEPT);
+    appointments.reconcile();
+    assertThat(state(appointments, id)).as("carried out once").isEqualTo(ScheduledSwitchover.State.KEPT);
   }
 
   /** It failed over without its last second, to a standby that was behind. */
   @Test
-  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord() throws SQLException, LedgerException {
-    StoredAppointments appointments = appointments((_, _) -> true);
-    UUID id = appointment(new AppointmentStore(database, history), -1, 20);
-    appointments.tend();
-    begun.add(ledger().ordered().getFirst().id());
+  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord() throws SQLException, FailoverLogException {
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    appointments.reconcile();
+    begun.add(ledger().pendingOperations().getFirst().id());
     control.execute(
         "delete from operation", "update appointment set ended_at = null, ended_as = null");
     lease.renew();
 
-    appointments.tend();
+    appointments.reconcile();
 
-    assertThat(state(appointments, id)).isEqualTo(Appointment.State.KEPT);
-    assertThat(ledger().ordered()).isEmpty();
+    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
+    assertThat(ledger().pendingOperations()).isEmpty();
   }
 
   @Test
-  void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, LedgerException {
-    StoredAppointments appointments = appointments((_, _) -> true);
-    UUID id = appointment(new AppointmentStore(database, history), -1, 20);
-    appointments.tend();
-    ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
+  void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, FailoverLogException {
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    appointments.reconcile();
+    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
     control.execute("update appointment set ends_at = clock_timestamp() + interval '50 s'");
 
-    appointments.tend();
+    appointments.reconcile();
 
-    assertThat(appointments.appointment(id).orElseThrow().outcome())
+    assertThat(appointments.find(id).orElseThrow().outcome())
         .isEqualTo("its window has ended: because");
   }
 
   @Test
-  void cancelsAfterARollback() throws SQLException, LedgerException {
-    StoredAppointments appointments = appointments((_, _) -> true);
-    UUID id = appointment(new AppointmentStore(database, history), -1, 20);
-    appointments.tend();
+  void cancelsAfterARollback() throws SQLException, FailoverLogException {
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    appointments.reconcile();
     lease.renew();
-    Claim claim = claim(ledger().ordered().getFirst().id());
-    appointments.tend();
-    assertThat(state(appointments, id)).as("under way").isEqualTo(Appointment.State.KEPT);
+    FailoverClaim claim = claim(ledger().pendingOperations().getFirst().id());
+    appointments.reconcile();
+    assertThat(state(appointments, id)).as("under way").isEqualTo(ScheduledSwitchover.State.KEPT);
     ledger().abandoned(claim, "heir did not catch up");
     lease.renew();
 
-    appointments.tend();
-    appointments.tend();
+    appointments.reconcile();
+    appointments.reconcile();
 
     String why = "it started and was rolled back: heir did not catch up";
-    assertThat(appointments.appointment(id).orElseThrow())
-        .returns(Appointment.State.CALLED_OFF, Appointment::state)
-        .returns(why, Appointment::outcome);
+    assertThat(appointments.find(id).orElseThrow())
+        .returns(ScheduledSwitchover.State.CALLED_OFF, ScheduledSwitchover::state)
+        .returns(why, ScheduledSwitchover::outcome);
     assertThat(events)
         .filteredOn(event -> event.type().equals("cluster.switchover_called_off"))
         .extracting(DomainEvent::reason)
@@ -183,45 +183,45 @@ class AppointmentsIT extends LedCluster {
 
   @Test
   void retriesAnExpiredOperationUntilTheWindowEnds() throws SQLException {
-    StoredAppointments appointments = appointments((_, _) -> true);
-    UUID id = appointment(new AppointmentStore(database, history), -1, 20);
-    appointments.tend();
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    appointments.reconcile();
     String expire = "update operation set expires_at = clock_timestamp() - interval '11 s'";
     control.execute(expire);
     lease.renew();
-    appointments.tend();
-    assertThat(state(appointments, id)).isEqualTo(Appointment.State.TO_COME);
+    appointments.reconcile();
+    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
 
     time.passed = time.passed.plusSeconds(30);
     lease.renew();
-    appointments.tend();
-    assertThat(state(appointments, id)).isEqualTo(Appointment.State.KEPT);
+    appointments.reconcile();
+    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     control.execute(expire, "update appointment set ends_at = clock_timestamp() - interval '1 s'");
     lease.renew();
-    appointments.tend();
+    appointments.reconcile();
 
-    assertThat(appointments.appointment(id).orElseThrow().outcome())
+    assertThat(appointments.find(id).orElseThrow().outcome())
         .isEqualTo("its window has ended: no leader instance started it");
   }
 
   @Test
   void cancelsWhenTheRequesterLosesPermission() throws SQLException {
-    StoredAppointments appointments = appointments((_, _) -> false);
-    UUID id = appointment(new AppointmentStore(database, history), -1, 20);
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> false);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
     String why = "admin scheduled it, but no longer has permission to switch over orders";
 
-    appointments.tend();
-    assertThat(appointments.appointment(id).orElseThrow().obstacle()).isEqualTo(why);
+    appointments.reconcile();
+    assertThat(appointments.find(id).orElseThrow().obstacle()).isEqualTo(why);
 
-    time.passed = time.passed.plus(Due.PATIENCE);
-    appointments.tend();
-    assertThat(appointments.appointment(id).orElseThrow().outcome()).isEqualTo(why);
+    time.passed = time.passed.plus(ScheduleDecision.PERMISSION_GRACE);
+    appointments.reconcile();
+    assertThat(appointments.find(id).orElseThrow().outcome()).isEqualTo(why);
     assertThat(orders().page(null, 10)).isEmpty();
   }
 
   @Test
   void schedulesOneFailbackPerNightEvenIfCanceled() throws SQLException {
-    Node home = Nodes.node(heir.id().value(), heir.name(), "home", heir.address());
+    Node home = NodeFixtures.node(heir.id().value(), heir.name(), "home", heir.address());
     Policy policy =
         Policy.FASTEST
             .with(PolicyField.REGION_ORDER, List.of("home"))
@@ -231,38 +231,38 @@ class AppointmentsIT extends LedCluster {
             new ClusterId(CLUSTER), "orders", policy, List.of(old, home), 0, old.id(), false, 0);
     Observation answer =
         new Observation(
-            home.id(), "here", Instant.EPOCH, 0, new ProbeResult.Answered(Lookout.state(true)));
+            home.id(), "here", Instant.EPOCH, 0, new ProbeResult.Answered(FakeLeaderInstance.state(true)));
     NodeObservations streams =
         new NodeObservations(
-            home, answer, answer, null, null, null, Writes.UNKNOWN, null, null, null, 0L, null);
+            home, answer, answer, null, null, null, WriteStatus.UNKNOWN, null, null, null, 0L, null);
     watched =
         List.of(
             new ClusterObserved(
                 new ClusterObservations(away, List.of(NodeObservations.none(old), streams)),
                 new Diagnosis(Diagnosis.Kind.HEALTHY, old.id(), "as the test says")));
-    StoredAppointments appointments = appointments((_, _) -> false);
+    DefaultSwitchoverScheduler appointments = appointments((_, _) -> false);
     time.passed = time.passed.plusMinutes(11);
 
     lookAtAll(appointments);
     assertThat(appointments.all()).as("it could not go now").isEmpty();
 
-    foreseen = Outcome.SWITCH_OVER;
+    foreseen = DecisionOutcome.SWITCH_OVER;
     lookAtAll(appointments);
-    Appointment set = appointments.all().getFirst();
+    ScheduledSwitchover set = appointments.all().getFirst();
     assertThat(set.orderedBy()).isEqualTo(Actor.rule("home"));
     assertThat(set.target()).isEqualTo("heir");
 
-    appointments.callOff(set.id(), ADMIN, "not tonight");
+    appointments.cancel(set.id(), ADMIN, "not tonight");
     lookAtAll(appointments);
-    assertThat(appointments.all()).extracting(Appointment::id).containsExactly(set.id());
+    assertThat(appointments.all()).extracting(ScheduledSwitchover::id).containsExactly(set.id());
   }
 
   /** Each cluster has its turn within ten minutes. */
-  private void lookAtAll(StoredAppointments appointments) throws SQLException {
+  private void lookAtAll(DefaultSwitchoverScheduler appointments) throws SQLException {
     for (int turn = 0; turn < 20; turn++) {
       time.passed = time.passed.plusSeconds(30);
       lease.renew();
-      appointments.tend();
+      appointments.reconcile();
     }
   }
 
@@ -272,32 +272,32 @@ class AppointmentsIT extends LedCluster {
     return hour < 12 ? "18:01-18:00" : "06:01-06:00";
   }
 
-  private static Appointment.State state(StoredAppointments appointments, UUID id) {
-    return appointments.appointment(id).orElseThrow().state();
+  private static ScheduledSwitchover.State state(DefaultSwitchoverScheduler appointments, UUID id) {
+    return appointments.find(id).orElseThrow().state();
   }
 
-  private StoredAppointments appointments(Authority authority) {
+  private DefaultSwitchoverScheduler appointments(SwitchoverPermission switchoverPermission) {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
-    Lookout nobody = () -> watched;
-    StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
-    return new StoredAppointments(
+    FakeLeaderInstance nobody = () -> watched;
+    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    return new DefaultSwitchoverScheduler(
         new FixedInventory(known()),
         nobody,
-        new Situation(
+        new SnapshotFactory(
             nobody,
             new ReadyDatabase(),
             lease,
-            new Votes(database, "here"),
-            new FleetBrake(brake, List::of, lease, emitter, ADMIN, time),
+            new JdbcVoteStore(database, "here"),
+            new FailoverCircuitBreaker(brake, List::of, lease, emitter, ADMIN, time),
             time),
-        Preflight.NONE,
-        Patroni.NONE,
+        PreflightChecks.NONE,
+        PatroniClient.NONE,
         lease,
         orders(),
-        authority,
-        new AppointmentStore(database, history),
+        switchoverPermission,
+        new ScheduledSwitchoverStore(database, history),
         emitter,
         ids,
         this.time,
@@ -307,10 +307,10 @@ class AppointmentsIT extends LedCluster {
   /**
    * @param from in minutes from now, as {@code to}
    */
-  private UUID appointment(AppointmentStore store, int from, int to) throws SQLException {
+  private UUID appointment(ScheduledSwitchoverStore store, int from, int to) throws SQLException {
     Instant now = new SystemTime().now();
     return store.record(
-        new AppointmentStore.Entry(
+        new ScheduledSwitchoverStore.Entry(
             new UuidV7(new SystemTime(), new SecureRandom()).next(),
             known(),
             heir.id(),
@@ -332,11 +332,11 @@ class AppointmentsIT extends LedCluster {
 
   private UUID keep(UUID appointment) {
     return orders()
-        .place(
+        .submit(
             switchover("heir", "a new kernel"),
             ADMIN,
             Set.of("admin"),
             "appointment " + appointment,
-            connection -> AppointmentStore.keep(connection, appointment));
+            connection -> ScheduledSwitchoverStore.markSubmitted(connection, appointment));
   }
 }

@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.domain.StandbyConfig;
-import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.domain.PatroniStandbyConfig;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
-import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
-import org.failoverdashboard.failover.api.OrderService.Request;
-import org.failoverdashboard.failover.internal.LedCluster;
+import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -32,28 +32,28 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an operation is stored once and executed at most once. */
-class OperationsIT extends LedCluster {
+class OperationsIT extends LeaderClusterFixture {
   @Test
-  void operationIsPendingUntilTheLeaderClaimsIt() throws LedgerException {
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+  void operationIsPendingUntilTheLeaderClaimsIt() throws FailoverLogException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
-    PlacedOrder waiting = ledger().ordered().getFirst();
+    PendingOperation waiting = ledger().pendingOperations().getFirst();
     assertThat(waiting)
         .isEqualTo(
-            new PlacedOrder(
+            new PendingOperation(
                 id,
                 new ClusterId(CLUSTER),
-                PlacedOrder.Kind.SWITCHOVER,
+                PendingOperation.Kind.SWITCHOVER,
                 heir.id(),
                 Set.of(),
                 ADMIN,
                 "maintenance"));
 
-    Claim claim = claim(id);
-    ledger().intend(claim, Map.of(Step.QUIESCE, List.of(old)));
+    FailoverClaim claim = claim(id);
+    ledger().recordIntent(claim, Map.of(FailoverStep.QUIESCE, List.of(old)));
 
-    assertThat(ledger().ordered()).isEmpty();
+    assertThat(ledger().pendingOperations()).isEmpty();
     assertThat(claim.target()).isEqualTo(heir.id());
     assertThat(ledger().running(lease.token())).containsExactly(claim);
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
@@ -69,9 +69,9 @@ class OperationsIT extends LedCluster {
 
   @Test
   void operationIsAtomicWithItsEvent() {
-    history = LedCluster::kill;
+    history = LeaderClusterFixture::kill;
 
-    assertThatThrownBy(() -> orders().place(switchover("heir", "maintenance"), ADMIN, null))
+    assertThatThrownBy(() -> orders().submit(switchover("heir", "maintenance"), ADMIN, null))
         .isInstanceOf(ControlDatabaseException.class);
 
     assertThat(orders().page(null, 10)).isEmpty();
@@ -80,11 +80,11 @@ class OperationsIT extends LedCluster {
 
   @Test
   void outageErrorExplainsManualFailover() {
-    history = LedCluster::kill;
+    history = LeaderClusterFixture::kill;
 
     Request failover = new Request("orders", Kind.FAILOVER, "heir", List.of(), "region lost");
 
-    assertThatThrownBy(() -> orders().place(failover, ADMIN, null))
+    assertThatThrownBy(() -> orders().submit(failover, ADMIN, null))
         .isInstanceOf(ControlDatabaseException.class)
         .hasMessageContaining("promote a standby manually");
   }
@@ -99,7 +99,7 @@ class OperationsIT extends LedCluster {
           claimed.add(claiming(new UUID(0, 9)).id());
         };
 
-    orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThat(claimed).containsExactly(new UUID(0, 9));
   }
@@ -110,7 +110,7 @@ class OperationsIT extends LedCluster {
         (_, _) -> {
           history = (_, _) -> {};
           database.setOptions("-c lock_timeout=100ms");
-          assertThatThrownBy(() -> orders().place(switchover("heir", "another"), ADMIN, null))
+          assertThatThrownBy(() -> orders().submit(switchover("heir", "another"), ADMIN, null))
               .isInstanceOf(ControlDatabaseException.class)
               .hasRootCauseMessage("ERROR: canceling statement due to lock timeout");
           assertThatThrownBy(() ->
@@ -118,22 +118,22 @@ class OperationsIT extends LedCluster {
               .hasMessageContaining("lock timeout");
         };
 
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(id);
   }
 
-  private Claim claiming(UUID id) throws SQLException {
+  private FailoverClaim claiming(UUID id) throws SQLException {
     try {
       return claim(id);
-    } catch (LedgerException failure) {
+    } catch (FailoverLogException failure) {
       throw new SQLException(failure);
     }
   }
 
   @Test
-  void abandonedOperationHasAReason() throws LedgerException {
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+  void abandonedOperationHasAReason() throws FailoverLogException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
     ledger().abandoned(claim(id), "it did not catch up");
 
@@ -142,30 +142,30 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void operationIsNotExecutedTwice() throws LedgerException {
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+  void operationIsNotExecutedTwice() throws FailoverLogException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
     complete(claim(id));
 
-    assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
-    assertThat(ledger().ordered()).isEmpty();
+    assertThatThrownBy(() -> claim(id)).isInstanceOf(FailoverLogException.class);
+    assertThat(ledger().pendingOperations()).isEmpty();
   }
 
   @Test
-  void refusedOperationCannotStart() throws LedgerException {
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+  void refusedOperationCannotStart() throws FailoverLogException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
-    ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
+    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
 
     assertThat(operation(id).state()).isEqualTo(State.REFUSED);
     assertThat(operation(id).outcome()).isEqualTo("because");
-    assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
+    assertThatThrownBy(() -> claim(id)).isInstanceOf(FailoverLogException.class);
   }
 
   /** A second leader that asked again would send the primary back. */
   @Test
-  void handsAnOperationToPatroniOnce() throws SQLException, LedgerException {
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
-    PlacedOrder ordered = ledger().ordered().getFirst();
+  void handsAnOperationToPatroniOnce() throws SQLException, FailoverLogException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    PendingOperation ordered = ledger().pendingOperations().getFirst();
     UUID incident = new UUID(0, 8);
 
     Instant expires = operation(id).expiresAt();
@@ -175,32 +175,32 @@ class OperationsIT extends LedCluster {
     assertThat(operation(id).expiresAt())
         .as("the release before would offer it for longer")
         .isEqualTo(expires);
-    assertThat(ledger().ordered()).isEmpty();
+    assertThat(ledger().pendingOperations()).isEmpty();
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).incident()).isEqualTo(incident);
     assertThatThrownBy(() -> ledger().handToPatroni(ordered, incident, lease.token()))
-        .isInstanceOf(LedgerException.class);
-    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+        .isInstanceOf(FailoverLogException.class);
+    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
 
     control.execute("update operation set expires_at = clock_timestamp()");
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
-    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
 
     control.execute("update operation set handed_over_at = handed_over_at - interval '3 minutes'");
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     assertThat(operation(id).outcome()).contains("check which node is the primary");
 
-    ledger().answer(ordered, decision(Outcome.SWITCH_OVER), lease.token());
+    ledger().recordResult(ordered, decision(DecisionOutcome.SWITCH_OVER), lease.token());
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
     assertThat(operation(id).outcome()).isEqualTo("because");
   }
 
   /** Whoever leads goes on with its last step, and nobody with an earlier one. */
   @Test
-  void startedClusterSwitchoverDoesNotExpire() throws SQLException, LedgerException {
-    UUID id = orders().place(switchover(null, "maintenance"), ADMIN, null);
+  void startedClusterSwitchoverDoesNotExpire() throws SQLException, FailoverLogException {
+    UUID id = orders().submit(switchover(null, "maintenance"), ADMIN, null);
     ClusterId west = new ClusterId(new UUID(0, 77));
     control.execute(
         "insert into cluster (id, name, policy, term) values ('%s', 'west', '{}', 1)"
@@ -208,16 +208,16 @@ class OperationsIT extends LedCluster {
     control.execute(
         "update operation set handed_over_at = clock_timestamp(), successor = '%s'"
             .formatted(west.value()));
-    PlacedOrder waiting = ledger().ordered().getFirst();
+    PendingOperation waiting = ledger().pendingOperations().getFirst();
     assertThat(waiting.across()).isEqualTo(new ClusterSwitchover(west, null));
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(operation(id).target()).isEqualTo("west");
 
-    StandbyConfig before = new StandbyConfig("vip", "5432", null);
+    PatroniStandbyConfig before = new PatroniStandbyConfig("vip", "5432", null);
     Begun aimed = new Begun(ClusterSwitchover.Step.AIMED, new UUID(0, 8), old.id(), before);
     ledger().intend(waiting, aimed, lease.token());
     control.execute("update cluster set paused = true");
-    PlacedOrder running = ledger().ordered().getFirst();
+    PendingOperation running = ledger().pendingOperations().getFirst();
     assertThat(running.across()).isEqualTo(new ClusterSwitchover(west, aimed));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).incident()).isEqualTo(aimed.incident());
@@ -225,8 +225,8 @@ class OperationsIT extends LedCluster {
     Begun promoted = new Begun(ClusterSwitchover.Step.PROMOTED, aimed.incident(), old.id(), before);
     ledger().intend(running, promoted, lease.token());
     assertThatThrownBy(() -> ledger().intend(running, aimed, lease.token()))
-        .isInstanceOf(LedgerException.class);
-    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+        .isInstanceOf(FailoverLogException.class);
+    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
 
     assertThatThrownBy(() -> control.execute("delete from cluster where name = 'west'"))
@@ -236,98 +236,98 @@ class OperationsIT extends LedCluster {
         .hasMessageContaining("takes part in a switchover between clusters");
 
     control.execute("update operation set expires_at = clock_timestamp()");
-    PlacedOrder late = ledger().ordered().getFirst();
+    PendingOperation late = ledger().pendingOperations().getFirst();
     assertThat(late.across()).isEqualTo(new ClusterSwitchover(west, promoted, true));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
-    ledger().answer(late, decision(Outcome.NOTHING), lease.token());
-    assertThat(ledger().ordered()).isEmpty();
+    ledger().recordResult(late, decision(DecisionOutcome.NOTHING), lease.token());
+    assertThat(ledger().pendingOperations()).isEmpty();
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     control.execute("delete from cluster where name = 'west'");
     assertThat(operation(id).target()).isNull();
   }
 
   @Test
-  void doesNotHandOverWhenExpiredOrPaused() throws SQLException, LedgerException {
-    orders().place(switchover("heir", "maintenance"), ADMIN, null);
-    PlacedOrder ordered = ledger().ordered().getFirst();
+  void doesNotHandOverWhenExpiredOrPaused() throws SQLException, FailoverLogException {
+    orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    PendingOperation ordered = ledger().pendingOperations().getFirst();
 
     control.execute("update cluster set paused = true");
     assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
-        .isInstanceOf(LedgerException.class);
+        .isInstanceOf(FailoverLogException.class);
 
     control.execute("update cluster set paused = false");
     control.execute("update operation set expires_at = clock_timestamp()");
     assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
-        .isInstanceOf(LedgerException.class);
+        .isInstanceOf(FailoverLogException.class);
   }
 
   @Test
-  void expiredOperationCannotStart() throws SQLException, LedgerException {
-    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+  void expiredOperationCannotStart() throws SQLException, FailoverLogException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
     control.execute("update operation set expires_at = clock_timestamp()");
 
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
-    assertThat(ledger().ordered()).isEmpty();
-    assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
+    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThatThrownBy(() -> claim(id)).isInstanceOf(FailoverLogException.class);
   }
 
   /** It would leave the node that has just taken over. */
   @Test
-  void refusesAnUntargetedSwitchoverAfterAFailover() throws LedgerException {
-    Claim failover = claim(new UUID(0, 9));
-    UUID anywhere = orders().place(switchover(null, "maintenance"), ADMIN, null);
+  void refusesAnUntargetedSwitchoverAfterAFailover() throws FailoverLogException {
+    FailoverClaim failover = claim(new UUID(0, 9));
+    UUID anywhere = orders().submit(switchover(null, "maintenance"), ADMIN, null);
     ledger().publish(failover, heir, true);
     ledger().completed(failover);
 
-    assertThat(ledger().ordered()).isEmpty();
+    assertThat(ledger().pendingOperations()).isEmpty();
 
     assertThat(operation(anywhere).state()).isEqualTo(State.REFUSED);
     assertThat(operation(anywhere).outcome())
         .isEqualTo(
             "a failover completed after this request; check the current primary and"
                 + " request the switchover again if needed");
-    UUID again = orders().place(switchover(null, "maintenance"), ADMIN, null);
-    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(again);
+    UUID again = orders().submit(switchover(null, "maintenance"), ADMIN, null);
+    assertThat(ledger().pendingOperations()).extracting(PendingOperation::id).containsExactly(again);
   }
 
   @Test
-  void untargetedSwitchoverProceedsAfterAnAbandonedFailover() throws LedgerException {
-    Claim failover = claim(new UUID(0, 9));
-    UUID anywhere = orders().place(switchover(null, "maintenance"), ADMIN, null);
-    assertThat(ledger().ordered()).isEmpty();
+  void untargetedSwitchoverProceedsAfterAnAbandonedFailover() throws FailoverLogException {
+    FailoverClaim failover = claim(new UUID(0, 9));
+    UUID anywhere = orders().submit(switchover(null, "maintenance"), ADMIN, null);
+    assertThat(ledger().pendingOperations()).isEmpty();
 
     ledger().abandoned(failover, "the primary is back");
 
-    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(anywhere);
+    assertThat(ledger().pendingOperations()).extracting(PendingOperation::id).containsExactly(anywhere);
   }
 
   @Test
-  void targetedSwitchoverSurvivesAFailover() throws LedgerException {
-    Claim failover = claim(new UUID(0, 9));
-    UUID there = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+  void targetedSwitchoverSurvivesAFailover() throws FailoverLogException {
+    FailoverClaim failover = claim(new UUID(0, 9));
+    UUID there = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
     complete(failover);
 
-    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(there);
+    assertThat(ledger().pendingOperations()).extracting(PendingOperation::id).containsExactly(there);
   }
 
   @Test
   void sameKeyReturnsTheSameOperation() {
-    UUID first = orders().place(switchover("heir", "maintenance"), ADMIN, "key-1");
-    UUID again = orders().place(switchover("heir", "maintenance"), ADMIN, "key-1");
+    UUID first = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");
+    UUID again = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");
 
     assertThat(again).isEqualTo(first);
     assertThat(events).extracting(DomainEvent::type).containsExactly("operation.ordered");
-    assertThatThrownBy(() -> orders().place(switchover(null, "maintenance"), ADMIN, "key-1"))
+    assertThatThrownBy(() -> orders().submit(switchover(null, "maintenance"), ADMIN, "key-1"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("used for another request");
   }
 
   @Test
   void allowsOnePendingOperationPerCluster() {
-    UUID first = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    UUID first = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
-    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining(first.toString());
   }
@@ -336,28 +336,28 @@ class OperationsIT extends LedCluster {
   void reportsAllViolationsAtOnce() {
     Request wrong = new Request("orders", Kind.SWITCHOVER, "nobody", List.of("cool-down"), " ");
 
-    assertThatThrownBy(() -> orders().place(wrong, ADMIN, null))
+    assertThatThrownBy(() -> orders().submit(wrong, ADMIN, null))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
             invalid ->
                 assertThat(invalid.violations())
                     .extracting(InvalidInputException.Violation::field)
                     .containsExactly("reason", "target", "override[0]"));
-    assertThatThrownBy(() -> orders().place(switchover("old", "why"), ADMIN, null))
+    assertThatThrownBy(() -> orders().submit(switchover("old", "why"), ADMIN, null))
         .hasMessageContaining("is already the primary");
     assertThatThrownBy(() ->
             orders()
-                .place(
+                .submit(
                     new Request("nowhere", Kind.SWITCHOVER, null, List.of(), "why"), ADMIN, null))
         .isInstanceOf(NotInInventoryException.class);
     assertThat(orders().page(null, 10)).isEmpty();
   }
 
   @Test
-  void listsOperationsNewestFirst() throws LedgerException {
-    UUID first = orders().place(switchover("heir", "one"), ADMIN, null);
-    ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
-    UUID second = orders().place(switchover("heir", "two"), ADMIN, null);
+  void listsOperationsNewestFirst() throws FailoverLogException {
+    UUID first = orders().submit(switchover("heir", "one"), ADMIN, null);
+    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
+    UUID second = orders().submit(switchover("heir", "two"), ADMIN, null);
 
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(second, first);
     assertThat(orders().page(second, 10)).extracting(Operation::id).containsExactly(first);

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.RunAs;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -88,13 +88,13 @@ class RepmgrIT {
     command.addAll(List.of(arguments));
     Map<String, String> environment = Map.of("LC_ALL", "C.UTF-8", "PATH", "/usr/bin:/bin");
     return ChildProcess.start(
-        RunAs.detect(), command, environment, directory, directory.resolve(program + ".log"));
+        ProcessUser.detect(), command, environment, directory, directory.resolve(program + ".log"));
   }
 
   private static List<String> managers(PostgresServer server) throws SQLException {
-    Node node = Nodes.node(new UUID(0, 1), "one", "here", server.address());
+    Node node = NodeFixtures.node(new UUID(0, 1), "one", "here", server.address());
     try (Connection connection = server.connect("postgres")) {
-      return ReadinessQuestions.ask(connection, node).all(Kind.MANAGER).map(Fact::name).toList();
+      return ReadinessQueries.ask(connection, node).all(Kind.MANAGER).map(Fact::name).toList();
     }
   }
 }

@@ -7,7 +7,7 @@ import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.awaitSetting;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.Nodes.node;
+import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
 
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -20,9 +20,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.core.plan.Servers.Promoted;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations.Promoted;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -85,15 +85,15 @@ final class LeastPrivilegeIT {
 
   @Test
   void switchoverSucceedsWithMinimalPrivileges() throws Exception {
-    JdbcServers servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = serversOf("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
 
     Lsn end = servers.quiesce(node(old), 1, PATIENCE);
     servers.catchUp(node(chosen), end, PATIENCE);
-    servers.cut(node(chosen), PATIENCE);
+    servers.detach(node(chosen), PATIENCE);
     Promoted promoted = servers.promote(node(chosen), PATIENCE);
-    servers.prove(node(chosen), false, PATIENCE);
-    servers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
+    servers.verifyWrite(node(chosen), false, PATIENCE);
+    servers.repoint(node(other), upstream, node(chosen), 1, PATIENCE);
 
     assertThat(promoted.timeline()).isEqualTo(2);
     assertThat(other.streamsFrom(chosen)).isTrue();
@@ -104,7 +104,7 @@ final class LeastPrivilegeIT {
   @Test
   void detectsAsynchronousWriterBeforePromotion() throws Exception {
     execute(old, "create table seen (i int)", "grant all on seen to watcher");
-    JdbcServers servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = serversOf("actor", "a");
     Lsn end = servers.quiesce(node(old), 1, PATIENCE);
     try (Connection insisting =
         connect(
@@ -116,8 +116,8 @@ final class LeastPrivilegeIT {
           .isEqualTo(1);
       servers.catchUp(node(chosen), end, PATIENCE);
 
-      assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
-          .isInstanceOf(ServerException.class)
+      assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+          .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining("a client keeps writing on " + old.name())
           .hasMessageContaining("watcher");
     }
@@ -126,13 +126,13 @@ final class LeastPrivilegeIT {
   /** Another observer took the switchover for abandoned while this one's host stood still. */
   @Test
   void releasedPrimaryPreventsPromotion() throws Exception {
-    JdbcServers servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = serversOf("actor", "a");
     Lsn end = servers.quiesce(node(old), 1, PATIENCE);
     servers.catchUp(node(chosen), end, PATIENCE);
     serversOf("actor", "a").release(node(old), 1);
 
-    assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
-        .isInstanceOf(ServerException.class)
+    assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+        .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("writes were enabled again");
   }
 
@@ -150,14 +150,14 @@ final class LeastPrivilegeIT {
     execute(chosen, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
     execute(old, "create table seen (i int); grant select on seen to watcher");
     awaitAnswer(chosen, "select count(*) from pg_class where relname = 'seen'", "1");
-    JdbcServers servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = serversOf("actor", "a");
     try (Socket _ = signingIn(chosen);
         Connection report = connect(chosen, "watcher", "w")) {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");
       execute(old, "drop table seen");
       old.server().killHost();
-      servers.cut(node(chosen), PATIENCE);
+      servers.detach(node(chosen), PATIENCE);
 
       servers.promote(node(chosen), Duration.ofSeconds(5));
 
@@ -191,16 +191,16 @@ final class LeastPrivilegeIT {
     execute(old, "revoke execute on function pg_ls_waldir() from pg_monitor");
     awaitAnswer(chosen, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
 
-    Reading reading = serversOf("actor", "a").cut(node(chosen), PATIENCE);
+    StandbyPosition standbyPosition = serversOf("actor", "a").detach(node(chosen), PATIENCE);
 
-    assertThat(reading.timeline()).isEqualTo(1);
-    assertThat(reading.position()).isGreaterThan(Lsn.ZERO);
+    assertThat(standbyPosition.timeline()).isEqualTo(1);
+    assertThat(standbyPosition.position()).isGreaterThan(Lsn.ZERO);
   }
 
   /** PostgreSQL lets nobody but superusers end a superuser's session. */
   @Test
   void onlySuperuserSessionsSurviveFencing() throws Exception {
-    JdbcServers servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = serversOf("actor", "a");
     try (Connection owner = old.server().connect("postgres");
         Connection client = connect(old, "watcher", "w")) {
       assertThat(servers.fence(node(old))).isPositive();
@@ -247,30 +247,30 @@ final class LeastPrivilegeIT {
   private void replaceThePrimaryOfASlot() throws Exception {
     execute(old, "select pg_create_physical_replication_slot('kept')");
     execute(other, "alter system set primary_slot_name = 'kept'", "select pg_reload_conf()");
-    JdbcServers servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = serversOf("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
     old.server().killHost();
-    servers.cut(node(other), PATIENCE);
-    servers.cut(node(chosen), PATIENCE);
+    servers.detach(node(other), PATIENCE);
+    servers.detach(node(chosen), PATIENCE);
     servers.promote(node(chosen), PATIENCE);
 
-    servers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
+    servers.repoint(node(other), upstream, node(chosen), 1, PATIENCE);
 
     assertThat(other.streamsFrom(chosen)).isTrue();
   }
 
   @Test
   void monitoringRoleCannotChangeServers() {
-    JdbcServers servers = serversOf("watcher", "w");
+    JdbcNodeOperations servers = serversOf("watcher", "w");
 
-    assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
-        .isInstanceOf(ServerException.class)
+    assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+        .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
     assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
-        .isInstanceOf(ServerException.class)
+        .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
     assertThatThrownBy(() -> servers.fence(node(old)))
-        .isInstanceOf(ServerException.class)
+        .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
   }
 
@@ -290,10 +290,10 @@ final class LeastPrivilegeIT {
     assertThatThrownBy(() -> by("actor", "a", command)).hasMessageContaining("permission denied");
   }
 
-  private JdbcServers serversOf(String user, String password) {
+  private JdbcNodeOperations serversOf(String user, String password) {
     LabServers.Connections connections = new LabServers.Connections(user, password);
     opened.add(connections);
-    return new JdbcServers(connections, node -> false, node -> 1, time);
+    return new JdbcNodeOperations(connections, node -> false, node -> 1, time);
   }
 
   private void by(String user, String password, String command) throws SQLException {

@@ -38,7 +38,7 @@ abstract class OldPrimary {
   @TempDir private Path directory;
   LabCluster cluster;
   LabServers.Connections connections;
-  JdbcServers servers;
+  JdbcNodeOperations servers;
   LabNode old;
 
   @BeforeEach
@@ -61,7 +61,7 @@ abstract class OldPrimary {
     old = cluster.nodes().getFirst();
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
-    servers = new JdbcServers(connections, node -> false, node -> 1, time);
+    servers = new JdbcNodeOperations(connections, node -> false, node -> 1, time);
     execute(
         old,
         "create table t (i int)",

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -39,7 +39,7 @@ class RejoinCommandTest {
   void substitutesPlaceholdersWithoutSplitting() {
     RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
 
-    assertThat(command.words(cluster, old, primary, "pg_old"))
+    assertThat(command.arguments(cluster, old, primary, "pg_old"))
         .containsExactly("ssh", "old.example", "rejoin", "new.example:5402");
   }
 
@@ -47,10 +47,10 @@ class RejoinCommandTest {
   void omitsNameWithShellMetacharacters() {
     RejoinCommand command = command("rejoin {application_name}");
 
-    assertThat(command.words(cluster, old, primary, "15/main"))
+    assertThat(command.arguments(cluster, old, primary, "15/main"))
         .containsExactly("rejoin", "15/main");
     for (String name : new String[] {"db us", "$(id)", "a;b", "-x", "*", ""}) {
-      assertThat(command.words(cluster, old, primary, name)).containsExactly("rejoin", "old");
+      assertThat(command.arguments(cluster, old, primary, name)).containsExactly("rejoin", "old");
     }
   }
 
@@ -133,6 +133,6 @@ class RejoinCommandTest {
 
   private static Node node(String name, int number) {
     HostPort address = new HostPort(name + ".example", 5400 + number);
-    return Nodes.node(new UUID(0, number), name, "here", address);
+    return NodeFixtures.node(new UUID(0, number), name, "here", address);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.Nodes.node;
+import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -26,32 +26,32 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.core.api.CommitWait;
-import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.plan.Counsel;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverEnd;
-import org.failoverdashboard.core.plan.Ledger;
-import org.failoverdashboard.core.plan.Patience;
-import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.core.plan.Servers;
+import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverLog;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.Switchover;
-import org.failoverdashboard.core.plan.SwitchoverReport;
-import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.plan.SwitchoverListener;
+import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.lab.writers.Gap;
+import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -101,15 +101,15 @@ class SwitchoverIT {
       LabCluster lab, LabNode from, LabNode to, LabWriter writer, Insisting insisting)
       throws Exception {
     long began = time.nanoTime();
-    FailoverEnd end = switchover(lab, from, to).begin();
+    FailoverResult end = switchover(lab, from, to).begin();
     double took = (time.nanoTime() - began) / 1e6;
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverEnd.Completed.class,
+            FailoverResult.Completed.class,
             completed -> assertThat(completed.primary().name()).isEqualTo(to.name()));
     await(() -> writer.latest().filter(row -> row.node().equals(to.name())).isPresent());
-    Gap gap = writer.longestGapSince(began - Duration.ofMillis(50).toNanos()).orElseThrow();
+    CommitGap gap = writer.longestGapSince(began - Duration.ofMillis(50).toNanos()).orElseThrow();
     OUT.printf(
         "switchover %s -> %s: took %.1f ms, writes were out for %.1f ms%n",
         from.name(), to.name(), took, gap.length().toNanos() / 1e6);
@@ -133,11 +133,11 @@ class SwitchoverIT {
       int before = writer.acknowledged().size();
       await(() -> writer.acknowledged().size() > before + 5);
 
-      FailoverEnd end = switchover(lab, primary, target).begin();
+      FailoverResult end = switchover(lab, primary, target).begin();
 
       assertThat(end)
           .isInstanceOfSatisfying(
-              FailoverEnd.Abandoned.class,
+              FailoverResult.Abandoned.class,
               abandoned -> assertThat(abandoned.rule()).isEqualTo("target-behind"));
       primary.replicationProxy().heal();
       int after = writer.acknowledged().size();
@@ -169,10 +169,10 @@ class SwitchoverIT {
         report.setAutoCommit(false);
         report.createStatement().execute("select * from seen");
         execute(first, "drop table seen");
-        awaitAnswer(third, "select %s ~ '%s'".formatted(Recovery.STARTUP, Recovery.CONFLICT), "t");
+        awaitAnswer(third, "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT), "t");
 
         assertThat(switchover(lab, first, second).begin())
-            .isInstanceOf(FailoverEnd.Completed.class);
+            .isInstanceOf(FailoverResult.Completed.class);
 
         await(() -> writer.latest().filter(row -> row.node().equals(second.name())).isPresent());
         assertThat(third.streamsFrom(second)).isTrue();
@@ -192,34 +192,34 @@ class SwitchoverIT {
 
   private Switchover switchover(LabCluster lab, LabNode from, LabNode to) throws SQLException {
     Node primary = node(from);
-    Cluster cluster = Nodes.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
+    Cluster cluster = NodeFixtures.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
     int timeline = Integer.parseInt(ask(from, "select timeline_id from pg_control_checkpoint()"));
-    Electorate electorate =
-        new Electorate(
+    PreFailoverTopology preFailoverTopology =
+        new PreFailoverTopology(
             cluster,
             primary.id(),
             Lsn.ZERO,
             timeline,
-            new CommitWait(ask(from, "show synchronous_standby_names"), "on", List.of()),
+            new SynchronousCommitConfig(ask(from, "show synchronous_standby_names"), "on", List.of()),
             false,
             null);
-    Claim claim = new Claim(new UUID(0, 7), new UUID(0, 8), 2, electorate, 1, node(to).id());
-    Servers servers =
-        new JdbcServers(
+    FailoverClaim claim = new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 2, preFailoverTopology, 1, node(to).id());
+    NodeOperations nodeOperations =
+        new JdbcNodeOperations(
             new Connections(lab, cluster.nodes()), node -> false, node -> timeline, time);
-    Together together = new VirtualTogether(Thread.ofVirtual().factory());
+    ParallelExecutor parallelExecutor = new VirtualThreadExecutor(Thread.ofVirtual().factory());
     Silent report = new Silent();
     Failover failover =
         new Failover(
             claim,
-            servers,
+            nodeOperations,
             new Memory(),
-            together,
+            parallelExecutor,
             report,
             new NoObjection(),
             time,
-            Patience.DEFAULT);
-    return new Switchover(claim, node(to), servers, report, failover, time);
+            StepTimeouts.DEFAULT);
+    return new Switchover(claim, node(to), nodeOperations, report, failover, time);
   }
 
   private void await(java.util.function.BooleanSupplier condition) {
@@ -321,19 +321,19 @@ class SwitchoverIT {
     }
 
     @Override
-    public <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException {
+    public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
       try (Connection connection = connect(node)) {
         return work.on(connection);
       }
     }
 
     @Override
-    public Connection asReceiver(Node node) {
+    public Connection openReplicationConnection(Node node) {
       throw new UnsupportedOperationException("an old primary may feed its standbys meanwhile");
     }
 
     @Override
-    public <T> T in(String database, Node node, Duration timeout, Work<T> work) {
+    public <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work) {
       throw new UnsupportedOperationException("a switchover works in one database");
     }
 
@@ -348,12 +348,12 @@ class SwitchoverIT {
   }
 
   /** A ledger that takes everything. */
-  private static final class Memory implements Ledger {
+  private static final class Memory implements FailoverLog {
     @Override
-    public void intend(Claim claim, Map<Step, List<Node>> steps) {}
+    public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) {}
 
     @Override
-    public void intendCut(Claim claim, Map<Node, String> upstreams) {}
+    public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) {}
 
     @Override
     public String lastUpstream(Node standby) {
@@ -361,47 +361,47 @@ class SwitchoverIT {
     }
 
     @Override
-    public Progress progress(Claim claim) {
-      return Progress.NONE;
+    public FailoverProgress progress(FailoverClaim claim) {
+      return FailoverProgress.NONE;
     }
 
     @Override
-    public void publish(Claim claim, Node primary, boolean nothingLost) {}
+    public void publish(FailoverClaim claim, Node primary, boolean nothingLost) {}
 
     @Override
-    public void awaitsStandby(Claim claim) {}
+    public void awaitsStandby(FailoverClaim claim) {}
 
     @Override
-    public void completed(Claim claim) {}
+    public void completed(FailoverClaim claim) {}
 
     @Override
-    public void abandoned(Claim claim, String reason) {}
+    public void abandoned(FailoverClaim claim, String reason) {}
   }
 
-  private static final class NoObjection implements Counsel {
+  private static final class NoObjection implements FailoverAdvisor {
     @Override
-    public Optional<Veto> objection(Electorate electorate) {
+    public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
       return Optional.empty();
     }
 
     @Override
-    public boolean leading() {
+    public boolean isLeader() {
       return true;
     }
 
     @Override
-    public boolean dead(Node promoted) {
+    public boolean isProvenDead(Node promoted) {
       return false;
     }
 
     @Override
-    public void leads(Node promoted) {}
+    public void onWritable(Node promoted) {}
 
     @Override
-    public void streams(Node standby, Node promoted) {}
+    public void onStreaming(Node standby, Node promoted) {}
   }
 
-  private static final class Silent implements SwitchoverReport {
+  private static final class Silent implements SwitchoverListener {
     @Override
     public void quiesced(Node primary, Lsn end) {}
 
@@ -409,10 +409,10 @@ class SwitchoverIT {
     public void released(Node primary, String reason) {}
 
     @Override
-    public void intended(Step step, Collection<Node> nodes) {}
+    public void intended(FailoverStep step, Collection<Node> nodes) {}
 
     @Override
-    public void failed(Step step, Node node, String reason) {
+    public void failed(FailoverStep step, Node node, String reason) {
       OUT.println(step + " of " + node.name() + " failed: " + reason);
     }
 
@@ -426,7 +426,7 @@ class SwitchoverIT {
     public void awaitingStandby(Node node) {}
 
     @Override
-    public void promoted(Node node, Servers.Promoted promoted, @Nullable Loss loss) {}
+    public void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss) {}
 
     @Override
     public void writable(Node node) {}

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.Nodes.id;
-import static org.failoverdashboard.lab.fixture.Nodes.node;
+import static org.failoverdashboard.lab.fixture.NodeFixtures.id;
+import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
 
 import jakarta.enterprise.event.Event;
 import java.lang.reflect.InvocationHandler;
@@ -24,7 +24,7 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.fixture.SqlClient;
-import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplacePolicy;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
@@ -42,12 +42,12 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
-import org.failoverdashboard.regions.domain.Discoverer;
-import org.failoverdashboard.regions.domain.Discoverer.Found;
+import org.failoverdashboard.regions.domain.TopologyWalker;
+import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
 import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.SecretFiles;
-import org.failoverdashboard.regions.internal.secrets.SecretKeys;
+import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +73,7 @@ class ServersOfOthersIT {
   private final Time time = new SystemTime();
   private LabCluster lab;
   private Cluster cluster;
-  private JdbcSynchronousCommits waiting;
+  private JdbcSynchronousReplicationService waiting;
 
   @BeforeAll
   void start(@TempDir Path directory) throws SQLException {
@@ -123,7 +123,7 @@ class ServersOfOthersIT {
 
   @Test
   void aClusterIsDiscoveredWhateverItsServersAndRolesHaveForADefault() {
-    ServerDiscovery discovery = new ServerDiscovery();
+    JdbcClusterDiscovery discovery = new JdbcClusterDiscovery();
     discovery.inventory = fake(Inventory.class, (_, _, _) -> ServerTls.WHERE_OFFERED);
     discovery.editor =
         fake(
@@ -131,8 +131,8 @@ class ServersOfOthersIT {
             (_, _, _) -> {
               throw new InventoryConflictException("name", "there is a cluster orders already");
             });
-    discovery.addresses = new AddressRules(List.of());
-    SecretKeys sealing = new SecretKeys(Optional.empty(), Optional.empty(), new SecureRandom());
+    discovery.addresses = new NodeAddressAllowlist(List.of());
+    RotatingSecretCipher sealing = new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
     discovery.passwords =
         new NodePasswords(
             sealing, Map.<String, String>of()::get, new SecretFiles(Optional.empty()));
@@ -140,7 +140,7 @@ class ServersOfOthersIT {
         lab.nodes().stream()
             .collect(Collectors.toMap(LabNode::name, node -> node.address().toString()));
 
-    Discovered found = discovery.discover(form(lab.observer(), addresses));
+    DiscoveredCluster found = discovery.discover(form(lab.observer(), addresses));
 
     assertThat(found.notes())
         .containsExactly("Creating the cluster would fail: there is a cluster orders already.");
@@ -204,13 +204,13 @@ class ServersOfOthersIT {
 
   /** Of two standbys that stream under one name. */
   private String advised() {
-    List<Found> servers =
+    List<DiscoveredServer> servers =
         Stream.of(0, 1, 2)
-            .map(i -> new Found("15/main", lab.nodes().get(i).address(), null, i == 0))
+            .map(i -> new DiscoveredServer("15/main", lab.nodes().get(i).address(), null, i == 0))
             .toList();
     return DiscoveryForms.proposal(
             form(lab.observer(), Map.of()),
-            new Discoverer.Result("7431", servers, List.of(), List.of()),
+            new TopologyWalker.Result("7431", servers, List.of(), List.of()),
             true)
         .notes()
         .getFirst()
@@ -228,7 +228,7 @@ class ServersOfOthersIT {
   /** The program's own role has another synchronous_commit than the server. */
   @Test
   void commitsWaitForTheNodesOfTodayUntilWhatWasThereBeforeIsGivenBack() throws Exception {
-    String names = waiting.introduce("orders", ANN);
+    String names = waiting.enable("orders", ANN);
     assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-ap\")");
     assertThat(cluster.policy().maxLossBytes()).isZero();
     for (LabNode node : lab.nodes().subList(0, 3)) {
@@ -237,16 +237,16 @@ class ServersOfOthersIT {
     }
 
     cluster = cluster("eu", "us", "sa").with(cluster.policy());
-    names = waiting.introduce("orders", ANN);
+    names = waiting.enable("orders", ANN);
     assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-sa\")");
     awaitAnswer(primary(), "show " + NAMES, names);
 
     set(lab.node("orders-us"), NAMES, "chosen");
-    assertThatThrownBy(() -> waiting.introduce("orders", ANN))
+    assertThatThrownBy(() -> waiting.enable("orders", ANN))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("= 'chosen' already");
 
-    assertThat(waiting.withdraw("orders", ANN))
+    assertThat(waiting.revert("orders", ANN))
         .contains(
             "orders-eu: reset synchronous_standby_names.",
             "orders-us keeps synchronous_standby_names = 'chosen', which was set outside Failover Dashboard.",
@@ -256,11 +256,11 @@ class ServersOfOthersIT {
       awaitAnswer(lab.node(node), "show " + NAMES, "");
       awaitAnswer(lab.node(node), "show synchronous_commit", "off");
     }
-    assertThat(waiting.withdraw("orders", ANN))
+    assertThat(waiting.revert("orders", ANN))
         .containsExactly(
             "orders-us keeps synchronous_standby_names = 'chosen', which was set outside Failover Dashboard.");
     set(lab.node("orders-us"), NAMES, "");
-    assertThat(waiting.withdraw("orders", ANN)).isEmpty();
+    assertThat(waiting.revert("orders", ANN)).isEmpty();
   }
 
   /** It has the form of the program's own, as readiness advises it. */
@@ -272,20 +272,20 @@ class ServersOfOthersIT {
       set(node, NAMES, byHand);
     }
 
-    assertThat(waiting.withdraw("orders", ANN))
+    assertThat(waiting.revert("orders", ANN))
         .hasSize(3)
         .allSatisfy(said -> assertThat(said).contains(" keeps " + NAMES + " = '" + byHand));
     for (LabNode node : servers) {
       assertThat(ask(node, "show " + NAMES)).isEqualTo(byHand);
     }
 
-    String ordered = waiting.introduce("orders", ANN);
+    String ordered = waiting.enable("orders", ANN);
     assertThat(ordered).isNotEqualTo(byHand);
     for (LabNode node : servers) {
       awaitAnswer(node, "show " + NAMES, ordered);
     }
-    waiting.introduce("orders", ANN);
-    waiting.withdraw("orders", ANN);
+    waiting.enable("orders", ANN);
+    waiting.revert("orders", ANN);
     for (LabNode node : servers) {
       awaitAnswer(node, "show " + NAMES, byHand);
     }
@@ -294,16 +294,16 @@ class ServersOfOthersIT {
   /** Once it is a standby again it has the list that its fence stands for. */
   @Test
   void nothingIsGivenBackWhileAServerIsFenced() throws Exception {
-    String names = waiting.introduce("orders", ANN);
+    String names = waiting.enable("orders", ANN);
     set(lab.node("orders-us"), NAMES, "\"failover-dashboard: nobody, instead of it\"");
 
-    assertThatThrownBy(() -> waiting.withdraw("orders", ANN))
+    assertThatThrownBy(() -> waiting.revert("orders", ANN))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageStartingWith("orders-us is fenced");
     awaitAnswer(primary(), "show " + NAMES, names);
 
     set(lab.node("orders-us"), NAMES, names);
-    waiting.withdraw("orders", ANN);
+    waiting.revert("orders", ANN);
     awaitAnswer(primary(), "show " + NAMES, "");
   }
 
@@ -311,12 +311,12 @@ class ServersOfOthersIT {
   void whatSomebodyChangedSinceTheOrderStays() throws Exception {
     LabNode emptied = lab.node("orders-us");
     set(primary(), "synchronous_commit", "off");
-    waiting.introduce("orders", ANN);
+    waiting.enable("orders", ANN);
     awaitAnswer(primary(), "show synchronous_commit", "on");
     set(primary(), "synchronous_commit", "remote_apply");
     set(emptied, NAMES, "");
 
-    assertThat(waiting.withdraw("orders", ANN))
+    assertThat(waiting.revert("orders", ANN))
         .contains(
             "orders-eu: reset synchronous_standby_names.",
             "orders-eu keeps synchronous_commit = 'remote_apply', which was set outside Failover Dashboard.",
@@ -326,7 +326,7 @@ class ServersOfOthersIT {
     awaitAnswer(emptied, "show synchronous_commit", "off");
   }
 
-  private JdbcSynchronousCommits waiting() throws SQLException {
+  private JdbcSynchronousReplicationService waiting() throws SQLException {
     execute(primary(), "create database control");
     PGSimpleDataSource control = new PGSimpleDataSource();
     control.setUrl(primary().server().jdbcUrl("control"));
@@ -337,10 +337,10 @@ class ServersOfOthersIT {
         .execute(
             "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')"
                 .formatted(cluster.id().value()));
-    JdbcSynchronousCommits waiting = new JdbcSynchronousCommits();
+    JdbcSynchronousReplicationService waiting = new JdbcSynchronousReplicationService();
     waiting.control = control;
     waiting.time = time;
-    waiting.ids = new UuidV7(time, new SecureRandom());
+    waiting.idGenerator = new UuidV7(time, new SecureRandom());
     waiting.happened = fake(Event.class, (_, _, _) -> null);
     waiting.inventory =
         fake(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record Chart(
     NodeId node,
     @Nullable String observer,
-    SampleLevel level,
+    SampleResolution level,
     Instant from,
     Instant to,
     long stepMs,

@@ -28,7 +28,7 @@ public interface EventLog {
    *
    * @param streams null for all streams
    */
-  List<RecordedEvent> following(
+  List<RecordedEvent> correlatedWith(
       UUID correlation, @Nullable Set<String> streams, @Nullable Long before, int limit);
 
   /** Returns the latest events from memory, newest first, including those not yet stored. */

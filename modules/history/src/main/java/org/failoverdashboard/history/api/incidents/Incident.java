@@ -40,7 +40,7 @@ public record Incident(
     List<Phase> phases,
     @Nullable Boolean lossExcluded,
     @Nullable Instant actsAt,
-    @Nullable Holder holder,
+    @Nullable Assignee holder,
     @Nullable String region) {
 
   /** Creates an incident without the optional details. */
@@ -75,7 +75,7 @@ public record Incident(
   }
 
   /** The user who acknowledged the incident. */
-  public record Holder(Actor by, Instant since) {}
+  public record Assignee(Actor by, Instant since) {}
 
   public enum Kind {
     /** The primary was lost. */

@@ -26,9 +26,9 @@ public record IncidentReport(
     Instant to,
     List<RecordedEvent> timeline,
     boolean complete,
-    List<Ruling> decisions,
+    List<RuleDecision> decisions,
     List<StepTaken> steps,
-    List<Deed> deeds,
+    List<UserAction> deeds,
     List<Note> notes,
     List<FollowUp> followUps,
     List<NodeLag> lag) {
@@ -42,7 +42,7 @@ public record IncidentReport(
    * @param candidates each with {@code node}, {@code position} and {@code eligible}
    * @param loss the possible data loss; null if no promotion was planned
    */
-  public record Ruling(
+  public record RuleDecision(
       UUID event,
       Instant at,
       String type,
@@ -70,7 +70,7 @@ public record IncidentReport(
       @Nullable String failure) {}
 
   /** An action by a user or an API key. */
-  public record Deed(Instant at, Actor by, String type, String reason) {}
+  public record UserAction(Instant at, Actor by, String type, String reason) {}
 
   /** A user's note on the incident. */
   public record Note(UUID id, Instant at, Actor by, String text) {}

@@ -24,14 +24,14 @@ public record PastNode(
     @Nullable Integer timeline,
     @Nullable String syncState,
     Instant since,
-    @Nullable Numbers numbers) {
+    @Nullable SampledMetrics numbers) {
 
   /** A node's metrics from a sample, or the means from a rollup. Unknown values are null. */
-  public record Numbers(
+  public record SampledMetrics(
       Instant at, @Nullable Long lagBytes, @Nullable Double lagMs, @Nullable Double roundTripMs) {}
 
   /** A copy with these numbers. */
-  public PastNode with(@Nullable Numbers sampled) {
+  public PastNode with(@Nullable SampledMetrics sampled) {
     return new PastNode(id, name, region, role, state, detail, timeline, syncState, since, sampled);
   }
 }

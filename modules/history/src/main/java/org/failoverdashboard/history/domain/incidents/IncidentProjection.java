@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.Incident.Holder;
+import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
@@ -65,7 +65,7 @@ public final class IncidentProjection {
   }
 
   /** Returns whether the event changes an incident's phase or assignee. */
-  public static boolean tells(DomainEvent event) {
+  public static boolean affectsIncident(DomainEvent event) {
     return step(event).isPresent() || (event.type().equals(TAKEN) && event.incident() != null);
   }
 
@@ -88,15 +88,15 @@ public final class IncidentProjection {
   }
 
   /** The last who took it. */
-  private static @Nullable Holder holder(List<DomainEvent> events) {
+  private static @Nullable Assignee holder(List<DomainEvent> events) {
     return events.reversed().stream()
         .filter(event -> event.type().equals(TAKEN))
         .findFirst()
-        .map(event -> new Holder(event.actor(), event.at()))
+        .map(event -> new Assignee(event.actor(), event.at()))
         .orElse(null);
   }
 
-  private static Incident incident(UUID id, List<Step> steps, @Nullable Holder holder) {
+  private static Incident incident(UUID id, List<Step> steps, @Nullable Assignee assignee) {
     DomainEvent first = steps.getFirst().event();
     Optional<Step> begun =
         last(steps, IncidentPhase.SUSPECTED).or(() -> last(steps, IncidentPhase.ORDERED));
@@ -124,7 +124,7 @@ public final class IncidentProjection {
         steps.stream().map(step -> phase(step, startedAt)).toList(),
         lossExcluded(steps),
         state == State.BLOCKED ? actsAt(deciding) : null,
-        holder,
+        assignee,
         begun.map(step -> step.text("region")).filter(region -> !region.isEmpty()).orElse(null));
   }
 

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.State;
-import org.failoverdashboard.history.api.incidents.Reliability.OfCluster;
-import org.failoverdashboard.history.api.incidents.Reliability.Spread;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport.ClusterReliability;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport.Distribution;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ public record ReliabilityProjection(
    * @param clusters included even if they had no incident
    * @param incidents those outside the range are ignored
    */
-  public List<OfCluster> of(List<String> clusters, List<Incident> incidents) {
+  public List<ClusterReliability> of(List<String> clusters, List<Incident> incidents) {
     TreeMap<String, List<Incident>> byCluster =
         incidents.stream()
             .filter(this::touches)
@@ -45,12 +45,12 @@ public record ReliabilityProjection(
     return incident.startedAt().isBefore(to) && !end.isBefore(from);
   }
 
-  private OfCluster of(String cluster, List<Incident> incidents) {
+  private ClusterReliability of(String cluster, List<Incident> incidents) {
     long span = Duration.between(from, to).toMillis();
-    long down = Outages.total(incidents, from, to, now).toMillis();
+    long down = DowntimeCalculator.total(incidents, from, to, now).toMillis();
     double asked = objective.applyAsDouble(cluster);
     long budget = Math.round(span * (1 - asked));
-    return new OfCluster(
+    return new ClusterReliability(
         cluster,
         asked,
         1 - down / (double) span,
@@ -88,12 +88,12 @@ public record ReliabilityProjection(
     return unknown ? null : lost;
   }
 
-  private static @Nullable Spread spread(
+  private static @Nullable Distribution spread(
       List<Incident> incidents, Function<Incident, @Nullable Long> figure) {
     List<Long> sorted = incidents.stream().map(figure).filter(Objects::nonNull).sorted().toList();
     return sorted.isEmpty()
         ? null
-        : new Spread(sorted.size(), rank(sorted, 0.5), rank(sorted, 0.95), sorted.getLast());
+        : new Distribution(sorted.size(), rank(sorted, 0.5), rank(sorted, 0.95), sorted.getLast());
   }
 
   /** The nearest rank: the smallest value that at least this share does not exceed. */

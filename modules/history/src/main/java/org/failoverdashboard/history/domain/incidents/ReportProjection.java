@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.history.api.incidents.IncidentReport.Deed;
+import org.failoverdashboard.history.api.incidents.IncidentReport.UserAction;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Note;
-import org.failoverdashboard.history.api.incidents.IncidentReport.Ruling;
+import org.failoverdashboard.history.api.incidents.IncidentReport.RuleDecision;
 import org.failoverdashboard.history.api.incidents.IncidentReport.StepTaken;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
             .toList());
   }
 
-  public List<Ruling> decisions() {
+  public List<RuleDecision> decisions() {
     return own.stream().filter(ReportProjection::decides).map(ReportProjection::ruling).toList();
   }
 
@@ -51,11 +51,11 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
   }
 
   /** Returns the actions of users and API keys. */
-  public List<Deed> deeds() {
+  public List<UserAction> deeds() {
     return timeline.stream()
         .map(RecordedEvent::event)
         .filter(event -> PEOPLE.contains(event.actor().kind()))
-        .map(event -> new Deed(event.at(), event.actor(), event.type(), event.reason()))
+        .map(event -> new UserAction(event.at(), event.actor(), event.type(), event.reason()))
         .toList();
   }
 
@@ -71,9 +71,9 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
     return event.actor().kind().equals(RULE) || event.payload().containsKey(RULE);
   }
 
-  private static Ruling ruling(DomainEvent event) {
+  private static RuleDecision ruling(DomainEvent event) {
     Map<String, Object> payload = event.payload();
-    return new Ruling(
+    return new RuleDecision(
         event.id(),
         event.at(),
         event.type(),

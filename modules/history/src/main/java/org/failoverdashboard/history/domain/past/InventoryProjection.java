@@ -44,19 +44,19 @@ public final class InventoryProjection {
           entry("inventory.cluster_created", InventoryProjection::changed),
           entry("inventory.cluster_changed", InventoryProjection::changed),
           entry("inventory.cluster_deleted", (_, _) -> null),
-          entry("cluster.paused", (cluster, event) -> handsOff(cluster, "paused", event)),
-          entry("cluster.resumed", (cluster, _) -> handsOn(cluster, "paused")),
+          entry("cluster.paused", (cluster, event) -> suspend(cluster, "paused", event)),
+          entry("cluster.resumed", (cluster, _) -> resume(cluster, "paused")),
           entry("inventory.node_created", InventoryProjection::joined),
           entry("inventory.node_changed", ofNode(InventoryProjection::changed)),
           entry("inventory.node_deleted", ofNode((_, _) -> null)),
           entry(
               "node.maintenance_began",
-              ofNode((node, event) -> handsOff(node, "maintenance", event))),
-          entry("node.maintenance_ended", ofNode((node, _) -> handsOn(node, "maintenance"))),
+              ofNode((node, event) -> suspend(node, "maintenance", event))),
+          entry("node.maintenance_ended", ofNode((node, _) -> resume(node, "maintenance"))),
           entry("incident.ordered", InventoryProjection::inTerm),
           entry("failover.step_intended", InventoryProjection::inTerm),
-          entry("incident.published", InventoryProjection::led),
-          entry("cluster.primary_adopted", InventoryProjection::led));
+          entry("incident.published", InventoryProjection::withPrimary),
+          entry("cluster.primary_adopted", InventoryProjection::withPrimary));
 
   private InventoryProjection() {}
 
@@ -95,7 +95,7 @@ public final class InventoryProjection {
     after.keySet().removeAll(NO_STATE);
     for (String hands : List.of("paused", "maintenance")) {
       if (!Boolean.TRUE.equals(after.get(hands))) {
-        after.remove(said(hands));
+        after.remove(suspensionField(hands));
       }
     }
     return after;
@@ -115,11 +115,11 @@ public final class InventoryProjection {
     return after;
   }
 
-  private static String said(String hands) {
+  private static String suspensionField(String hands) {
     return hands + "_said";
   }
 
-  private static Map<String, Object> handsOff(
+  private static Map<String, Object> suspend(
       Map<String, Object> state, String hands, DomainEvent event) {
     Map<String, Object> by =
         Map.of(
@@ -127,12 +127,12 @@ public final class InventoryProjection {
             "name", event.actor().name(),
             "since", MICROSECONDS.format(event.at()),
             "reason", event.reason());
-    return with(with(state, hands, true), said(hands), by);
+    return with(with(state, hands, true), suspensionField(hands), by);
   }
 
-  private static Map<String, Object> handsOn(Map<String, Object> state, String hands) {
+  private static Map<String, Object> resume(Map<String, Object> state, String hands) {
     Map<String, Object> after = with(state, hands, false);
-    after.remove(said(hands));
+    after.remove(suspensionField(hands));
     return after;
   }
 
@@ -176,7 +176,7 @@ public final class InventoryProjection {
         : cluster;
   }
 
-  private static Map<String, Object> led(Map<String, Object> cluster, DomainEvent event) {
+  private static Map<String, Object> withPrimary(Map<String, Object> cluster, DomainEvent event) {
     return term(event.payload()) >= term(cluster)
             && event.payload().get("node") instanceof String primary
         ? with(inTerm(cluster, event), "primary", primary)

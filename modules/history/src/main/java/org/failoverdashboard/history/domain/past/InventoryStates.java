@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.failoverdashboard.history.api.past.InventoryProof;
-import org.failoverdashboard.history.api.past.InventoryProof.Difference;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
 import org.failoverdashboard.history.domain.events.PayloadJson;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -30,7 +30,7 @@ public final class InventoryStates {
   }
 
   /** Begins with what was kept of events that are gone. */
-  public void begin(KeptState kept) {
+  public void begin(RetentionSnapshot kept) {
     states.compute(kept.stream(), (_, _) -> kept.state());
   }
 
@@ -39,10 +39,10 @@ public final class InventoryStates {
   }
 
   /** Compares these replayed states with the stored ones. */
-  public InventoryProof compare(InventoryStates stored) {
+  public InventoryVerification compare(InventoryStates stored) {
     JsonNode told = tree();
     JsonNode there = stored.tree();
-    return new InventoryProof(
+    return new InventoryVerification(
         PayloadJson.canonical(told),
         PayloadJson.canonical(there),
         difference("", told, there).orElse(null));

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.history.api.past.ProfileComparison;
 import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -45,7 +45,7 @@ public final class ProfileReplay {
     Suspicion open = null;
     boolean readable = true;
     for (DomainEvent event : considered) {
-      Snapshot snapshot = Redecider.snapshot(event).orElse(null);
+      DecisionSnapshot snapshot = DecisionReplayer.snapshot(event).orElse(null);
       if (snapshot == null) {
         readable = false;
         continue;
@@ -53,19 +53,19 @@ public final class ProfileReplay {
       Cluster cluster = snapshot.observations().cluster();
       if (open != null
           && (open.term != cluster.term()
-              || event.at().isAfter(open.lastAt.plus(Redecider.ENDED_AFTER)))) {
+              || event.at().isAfter(open.lastAt.plus(DecisionReplayer.ENDED_AFTER)))) {
         open = null;
       }
       if (snapshot.circumstances().failoverRunning() || snapshot.circumstances().order() != null) {
         continue;
       }
-      if (open == null && snapshot.diagnosis().kind().lost()) {
+      if (open == null && snapshot.diagnosis().kind().primaryLost()) {
         open = new Suspicion(cluster.term());
         suspicions.add(open);
       }
       if (open != null) {
         open.add(event, snapshot);
-        if (snapshot.diagnosis().kind().takesWrites()) {
+        if (snapshot.diagnosis().kind().acceptsWrites()) {
           open = null;
         }
       }
@@ -99,7 +99,7 @@ public final class ProfileReplay {
       return replays.computeIfAbsent(profile, Replay::new);
     }
 
-    void add(DomainEvent event, Snapshot snapshot) {
+    void add(DomainEvent event, DecisionSnapshot snapshot) {
       lastAt = event.at();
       for (TimingProfile profile : TimingProfile.values()) {
         replay(profile).add(event, snapshot);
@@ -124,13 +124,13 @@ public final class ProfileReplay {
       this.profile = profile;
     }
 
-    void add(DomainEvent event, Snapshot recorded) {
+    void add(DomainEvent event, DecisionSnapshot recorded) {
       if (failedOver) {
         return;
       }
       evidenceMissing |= deadline != null && event.at().isAfter(deadline);
       deadline = null;
-      if (recorded.diagnosis().kind().takesWrites()) {
+      if (recorded.diagnosis().kind().acceptsWrites()) {
         settled = true;
         return;
       }
@@ -138,13 +138,13 @@ public final class ProfileReplay {
       FailoverState actualState = FailoverVerdict.duringOutage(recorded).state();
       if (profile.applyTo(actual).equals(actual)) {
         // This profile was in effect, so the record itself has the answer.
-        failedOver = Outcome.FAIL_OVER.name().equals(event.payload().get("outcome"));
+        failedOver = DecisionOutcome.FAIL_OVER.name().equals(event.payload().get("outcome"));
         settled = actualState == FailoverState.ACTION_REQUIRED;
         return;
       }
-      Snapshot replayed = Redecider.under(recorded, event.actor().name(), profile::applyTo);
+      DecisionSnapshot replayed = DecisionReplayer.under(recorded, event.actor().name(), profile::applyTo);
       FailoverVerdict verdict = FailoverVerdict.duringOutage(replayed);
-      failedOver = replayed.decide().outcome() == Outcome.FAIL_OVER;
+      failedOver = replayed.decide().outcome() == DecisionOutcome.FAIL_OVER;
       settled = verdict.state() == FailoverState.ACTION_REQUIRED;
       if (verdict.actsInMs() != null) {
         deadline = event.at().plusMillis(verdict.actsInMs());

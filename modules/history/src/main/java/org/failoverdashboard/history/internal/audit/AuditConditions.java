@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the conditions of an audit search to a SQL statement. */
-record AuditConditions(SqlText sql, AuditQuery query, @Nullable AuditCursor before) {
+record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable AuditCursor before) {
   /** As the indexes of V80 and V118 have it, word for word. */
   static final String AUDITED = "(actor_kind in ('person', 'key') or stream = 'access')";
 

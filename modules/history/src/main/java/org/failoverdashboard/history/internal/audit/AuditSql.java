@@ -33,7 +33,7 @@ final class AuditSql {
 
   private static final String NEWEST_FIRST = " order by at desc, position desc";
 
-  private final SqlText sql = new SqlText();
+  private final SqlStatementBuilder sql = new SqlStatementBuilder();
   private final AuditConditions filter;
 
   private AuditSql(AuditQuery query, @Nullable AuditCursor before) {
@@ -46,7 +46,7 @@ final class AuditSql {
   }
 
   /** What needs no more than the order of time. */
-  static SqlText plain(AuditQuery query, @Nullable AuditCursor before, int limit) {
+  static SqlStatementBuilder plain(AuditQuery query, @Nullable AuditCursor before, int limit) {
     AuditSql made = new AuditSql(query, before);
     made.sql.add(EventReader.SELECT + "where ");
     made.filter.ordered();
@@ -67,7 +67,7 @@ final class AuditSql {
    *
    * @param among so many events
    */
-  static SqlText recent(AuditQuery query, @Nullable AuditCursor before, int limit, int among) {
+  static SqlStatementBuilder recent(AuditQuery query, @Nullable AuditCursor before, int limit, int among) {
     AuditSql made = new AuditSql(query, before);
     made.newestOnes("*", among);
     made.sql.add(EventReader.SELECT.replace("from event", "from recent")).add("where true");
@@ -76,7 +76,7 @@ final class AuditSql {
   }
 
   /** How many of the newest {@link #FEW} events hold each word, in the order of the words. */
-  static SqlText counts(AuditQuery query, @Nullable AuditCursor before) {
+  static SqlStatementBuilder counts(AuditQuery query, @Nullable AuditCursor before) {
     AuditSql made = new AuditSql(query, before);
     made.newestOnes(AuditConditions.TEXT + " as text", FEW);
     String separator = "select ";
@@ -93,7 +93,7 @@ final class AuditSql {
    * @param rare the words that the index is asked for: it gathers all events that hold a common one
    * @param limit null for all matches
    */
-  static SqlText indexed(
+  static SqlStatementBuilder indexed(
       AuditQuery query, @Nullable AuditCursor before, List<String> rare, @Nullable Integer limit) {
     AuditSql made = new AuditSql(query, before);
     made.sql.add("with matched as materialized (");
@@ -145,7 +145,7 @@ final class AuditSql {
     newest(limit);
   }
 
-  private SqlText newest(@Nullable Integer limit) {
+  private SqlStatementBuilder newest(@Nullable Integer limit) {
     return sql.add(NEWEST_FIRST).limit(limit);
   }
 }

@@ -11,8 +11,8 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.failoverdashboard.history.api.charts.SampleLevel;
-import org.failoverdashboard.history.domain.charts.ChartSteps;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.domain.charts.ChartBuckets;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 
 /**
@@ -38,21 +38,21 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
           + " from %s where series = ? and at >= ? and at < ? group by 1";
 
   /** Puts what there is from the steps' beginning on into them. */
-  void read(SampleLevel level, ChartSteps steps) throws SQLException {
+  void read(SampleResolution level, ChartBuckets steps) throws SQLException {
     Instant begin = steps.from();
-    for (SampleLevel each : level.andFiner()) {
+    for (SampleResolution each : level.andFiner()) {
       if (begin.isBefore(to)) {
-        begin = each == SampleLevel.RAW ? raw(begin, steps) : sums(each, begin, steps);
+        begin = each == SampleResolution.RAW ? raw(begin, steps) : sums(each, begin, steps);
       }
     }
   }
 
-  private Instant raw(Instant begin, ChartSteps steps) throws SQLException {
+  private Instant raw(Instant begin, ChartBuckets steps) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(RAW)) {
       bind(statement, 1, begin);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          ChartSteps.Step step = steps.at(at(rows, 1));
+          ChartBuckets.Step step = steps.at(at(rows, 1));
           step.count(1, rows.getInt(2));
           for (int metric = 0; metric < METRICS.size(); metric++) {
             double value = rows.getDouble(3 + metric);
@@ -67,12 +67,12 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
   }
 
   /** The primary keys of minutes and hours hold every column that is read here. */
-  public static String sqlOfSums(SampleLevel level) {
+  public static String sqlOfSums(SampleResolution level) {
     return SUMS.formatted(level.table());
   }
 
   /** Where the level ends. A row that began before and reaches into the range belongs to it. */
-  private Instant sums(SampleLevel level, Instant begin, ChartSteps steps) throws SQLException {
+  private Instant sums(SampleResolution level, Instant begin, ChartBuckets steps) throws SQLException {
     Instant end = begin;
     try (PreparedStatement statement = connection.prepareStatement(sqlOfSums(level))) {
       statement.setObject(1, step.toMillis() + " ms", Types.OTHER);
@@ -90,7 +90,7 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
     return end;
   }
 
-  private static void add(ResultSet row, ChartSteps.Step step) throws SQLException {
+  private static void add(ResultSet row, ChartBuckets.Step step) throws SQLException {
     step.count(row.getLong(3), row.getLong(4));
     int column = 5;
     for (int metric = 0; metric < METRICS.size(); metric++) {

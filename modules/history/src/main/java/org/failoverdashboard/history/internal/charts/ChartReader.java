@@ -16,14 +16,14 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Point;
-import org.failoverdashboard.history.api.charts.Charts;
-import org.failoverdashboard.history.api.charts.Charts.Late;
-import org.failoverdashboard.history.api.charts.Mark;
-import org.failoverdashboard.history.api.charts.SampleLevel;
-import org.failoverdashboard.history.domain.charts.ChartSteps;
-import org.failoverdashboard.history.domain.charts.Lateness;
-import org.failoverdashboard.history.domain.charts.Levels;
-import org.failoverdashboard.history.domain.charts.Marks;
+import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.history.api.charts.ChartService.LagOnset;
+import org.failoverdashboard.history.api.charts.ChartAnnotation;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.domain.charts.ChartBuckets;
+import org.failoverdashboard.history.domain.charts.LagOnsetFinder;
+import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
+import org.failoverdashboard.history.domain.charts.ChartAnnotations;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -32,7 +32,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Reads charts from stored samples at a resolution that suits the time range. */
-public final class ChartReader implements Charts {
+public final class ChartReader implements ChartService {
   private static final int DAYS = 7;
 
   private static final String USUAL =
@@ -48,20 +48,20 @@ public final class ChartReader implements Charts {
   /**
    * @param levels how long the policy of its cluster keeps them
    */
-  private record Series(int id, String observer, Levels levels) {}
+  private record Series(int id, String observer, SampleRetentionPolicy levels) {}
 
   /** An incident has some ten of them. */
   private static final int MOST_EVENTS = 2_000;
 
   private final DataSource control;
   private final String observer;
-  private final Levels levels;
+  private final SampleRetentionPolicy retentionPolicy;
   private final Time time;
 
-  public ChartReader(DataSource control, String observer, Levels levels, Time time) {
+  public ChartReader(DataSource control, String observer, SampleRetentionPolicy retentionPolicy, Time time) {
     this.control = control;
     this.observer = observer;
-    this.levels = levels;
+    this.retentionPolicy = retentionPolicy;
     this.time = time;
   }
 
@@ -73,8 +73,8 @@ public final class ChartReader implements Charts {
     }
     try (Connection connection = control.getConnection()) {
       Optional<Series> series = series(connection, node, wanted);
-      SampleLevel level =
-          series.map(Series::levels).orElse(levels).fitting(from, to, points, time.now());
+      SampleResolution level =
+          series.map(Series::levels).orElse(retentionPolicy).resolutionFor(from, to, points, time.now());
       Duration step = step(from, to, points, level);
       List<Point> found =
           series.isEmpty()
@@ -88,21 +88,21 @@ public final class ChartReader implements Charts {
   }
 
   @Override
-  public Map<NodeId, Usual> usual(Instant now) {
+  public Map<NodeId, LatencyBaseline> latencyBaselines(Instant now) {
     Instant hour = now.truncatedTo(ChronoUnit.HOURS);
     Object[] hours =
         IntStream.rangeClosed(1, DAYS)
             .mapToObj(day -> hour.minus(Duration.ofDays(day)).atOffset(ZoneOffset.UTC))
             .toArray();
     try (Connection connection = control.getConnection()) {
-      Map<NodeId, Usual> usual = new HashMap<>();
+      Map<NodeId, LatencyBaseline> usual = new HashMap<>();
       Sql.each(
           connection,
           USUAL,
           row ->
               usual.put(
                   new NodeId(row.getObject(1, UUID.class)),
-                  new Usual(
+                  new LatencyBaseline(
                       ofMillis(row.getDouble(2)),
                       row.getObject(3) == null ? null : ofMillis(row.getDouble(3)))),
           observer,
@@ -118,28 +118,28 @@ public final class ChartReader implements Charts {
   }
 
   @Override
-  public Optional<Late> late(NodeId node, Duration limit) {
+  public Optional<LagOnset> lagOnset(NodeId node, Duration limit) {
     Instant now = time.now();
-    return Lateness.of(
+    return LagOnsetFinder.of(
         (from, to, points) -> chart(node, null, from, to, points).points(),
         now,
         // Minutes are kept for longer; a standby that is late on purpose would have them all read.
-        levels.keptSince(SampleLevel.RAW, now),
+        retentionPolicy.keptSince(SampleResolution.RAW, now),
         limit);
   }
 
   @Override
-  public List<Mark> marks(String cluster, Instant from, Instant to) {
+  public List<ChartAnnotation> marks(String cluster, Instant from, Instant to) {
     try {
       List<DomainEvent> events =
           new EventReader(control)
                   .ofTypesBetween(
-                      DomainEvent.clusterStream(cluster), Marks.TYPES, from, to, MOST_EVENTS)
+                      DomainEvent.clusterStream(cluster), ChartAnnotations.TYPES, from, to, MOST_EVENTS)
                   .reversed()
                   .stream()
                   .map(stored -> stored.recorded().event())
                   .toList();
-      List<Mark> marks = Marks.of(events);
+      List<ChartAnnotation> marks = ChartAnnotations.of(events);
       return marks.subList(Math.max(0, marks.size() - MAX_MARKS), marks.size());
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
@@ -147,7 +147,7 @@ public final class ChartReader implements Charts {
   }
 
   /** Whole milliseconds, and never finer than the level is. */
-  private static Duration step(Instant from, Instant to, int points, SampleLevel level) {
+  private static Duration step(Instant from, Instant to, int points, SampleResolution level) {
     long range = Duration.between(from, to).toMillis();
     long step = Math.max(1, Math.ceilDiv(range, points));
     return Duration.ofMillis(Math.max(step, level.width().toMillis()));
@@ -173,7 +173,7 @@ public final class ChartReader implements Charts {
                 new Series(
                     row.getInt(1),
                     row.getString(2),
-                    levels.orLonger(row.getInt(3), row.getInt(4), row.getInt(5))),
+                    retentionPolicy.orLonger(row.getInt(3), row.getInt(4), row.getInt(5))),
             node.value(),
             wanted,
             wanted,
@@ -181,9 +181,9 @@ public final class ChartReader implements Charts {
   }
 
   private static List<Point> points(
-      Connection connection, int series, SampleLevel level, Instant from, Instant to, Duration step)
+      Connection connection, int series, SampleResolution level, Instant from, Instant to, Duration step)
       throws SQLException {
-    ChartSteps steps = new ChartSteps(from, step, level);
+    ChartBuckets steps = new ChartBuckets(from, step, level);
     new ChartQuery(connection, series, to, step).read(level, steps);
     return steps.points();
   }

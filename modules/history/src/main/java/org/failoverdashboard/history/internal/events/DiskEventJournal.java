@@ -34,10 +34,10 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
   }
 
   @Override
-  public boolean keep(List<EventContent> events) {
+  public boolean append(List<EventContent> events) {
     try {
       boolean kept = journal.append(events.stream().map(EventContent::toJson).toList());
-      tellWhenFull(kept);
+      logWhenFull(kept);
       return kept;
     } catch (IOException e) {
       LOG.log(Level.ERROR, "Events are buffered in memory only: " + file + " cannot be written", e);
@@ -104,7 +104,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
     }
   }
 
-  private void tellWhenFull(boolean kept) {
+  private void logWhenFull(boolean kept) {
     if (!kept && !full) {
       LOG.log(Level.WARNING, "{0} is full. Further events are buffered in memory.", file);
     }

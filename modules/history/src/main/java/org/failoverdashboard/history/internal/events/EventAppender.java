@@ -115,7 +115,7 @@ public final class EventAppender {
 
   /** Appends events in the transaction of the change that they describe. */
   public static void appendTo(Connection connection, List<DomainEvent> events) throws SQLException {
-    append(connection, events.stream().map(CurrentRequest::mark).map(EventContent::of).toList());
+    append(connection, events.stream().map(CurrentRequest::correlate).map(EventContent::of).toList());
   }
 
   /** Appends them as a part of the connection's transaction. */

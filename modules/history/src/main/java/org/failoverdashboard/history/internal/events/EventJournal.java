@@ -6,7 +6,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 /** Buffers events while the control database is unavailable. Used by one thread. */
 public interface EventJournal {
   /** Appends all events durably; returns false if they cannot be stored. */
-  boolean keep(List<EventContent> events);
+  boolean append(List<EventContent> events);
 
   /** The oldest that are kept, at most so many. */
   List<EventContent> oldest(int limit);
@@ -24,7 +24,7 @@ public interface EventJournal {
   EventJournal NONE =
       new EventJournal() {
         @Override
-        public boolean keep(List<EventContent> events) {
+        public boolean append(List<EventContent> events) {
           return false;
         }
 

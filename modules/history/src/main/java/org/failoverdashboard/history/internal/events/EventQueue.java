@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.regions.api.OneInstance;
+import org.failoverdashboard.regions.api.SingletonBean;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
@@ -21,7 +21,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * the queued sequence has no gaps. View events may use only the first quarter of the capacity,
  * because they are numerous during incidents and less important.
  */
-@OneInstance
+@SingletonBean
 public final class EventQueue {
   private final int bound;
   private final int viewBound;

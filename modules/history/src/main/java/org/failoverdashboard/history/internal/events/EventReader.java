@@ -11,13 +11,13 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.regions.api.OneInstance;
+import org.failoverdashboard.regions.api.SingletonBean;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the table {@code event}. */
-@OneInstance
+@SingletonBean
 public final class EventReader {
   public static final String SELECT =
       """
@@ -96,7 +96,7 @@ public final class EventReader {
    *
    * @param streams only of these; null for all
    */
-  List<StoredEvent> following(
+  List<StoredEvent> correlatedWith(
       UUID correlation, @Nullable Set<String> streams, long position, int limit)
       throws SQLException {
     return read(

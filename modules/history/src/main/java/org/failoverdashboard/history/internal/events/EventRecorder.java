@@ -2,7 +2,7 @@ package org.failoverdashboard.history.internal.events;
 
 import jakarta.inject.Inject;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.OneInstance;
+import org.failoverdashboard.regions.api.SingletonBean;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
@@ -10,7 +10,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  *
  * <p>One lock covers both steps, so memory and the store have the same order.
  */
-@OneInstance
+@SingletonBean
 public final class EventRecorder {
   private final RecentHistory recent;
   private final EventQueue queue;

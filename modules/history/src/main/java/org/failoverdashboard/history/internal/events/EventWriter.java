@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.failoverdashboard.history.api.events.Durability;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.regions.api.ControlDatabase;
@@ -24,7 +24,7 @@ import org.failoverdashboard.regions.api.time.Time;
  * drained first. The store ignores duplicate IDs. Each event is therefore written once and in
  * order, across outages and restarts.
  */
-public final class EventWriter implements Runnable, EventBacklog, Durability {
+public final class EventWriter implements Runnable, EventBacklog, EventDurability {
   private static final Logger LOG = System.getLogger(EventWriter.class.getName());
 
   private static final int BATCH = 500;
@@ -39,7 +39,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
 
   private final EventQueue queue;
   private final EventAppender appender;
-  private final StoreFollower follower;
+  private final EventStorePoller follower;
   private final ControlDatabase database;
   private final EventJournal journal;
   private final Time time;
@@ -59,7 +59,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
   public EventWriter(
       EventQueue queue,
       EventAppender appender,
-      StoreFollower follower,
+      EventStorePoller follower,
       ControlDatabase database,
       EventJournal journal,
       Time time) {
@@ -84,7 +84,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
   }
 
   @Override
-  public boolean safe(long lostBefore, Duration patience) throws InterruptedException {
+  public boolean awaitDurable(long lostBefore, Duration patience) throws InterruptedException {
     return queue.awaitDone(patience) && lost() == lostBefore;
   }
 
@@ -118,7 +118,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
     long begun = time.nanoTime();
     Duration left = pause;
     while (true) {
-      if (!batch.isEmpty() && !journal.keep(batch)) {
+      if (!batch.isEmpty() && !journal.append(batch)) {
         time.sleep(left.isPositive() ? left : RETRY.initial());
         return;
       }
@@ -154,7 +154,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
       return true;
     } catch (SQLException e) {
       SQLException because = Sql.withoutRows(e);
-      database.silent("Cannot write events to the control database: " + because.getMessage());
+      database.reportUnavailable("Cannot write events to the control database: " + because.getMessage());
       missed(because);
     } catch (RuntimeException e) {
       // Nothing may end the only writer.
@@ -168,7 +168,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
     if (batch.isEmpty()) {
       batch = contents(queue.take(BATCH, Duration.ZERO));
     }
-    if (batch.isEmpty() || journal.keep(batch)) {
+    if (batch.isEmpty() || journal.append(batch)) {
       batchDone();
     }
   }
@@ -245,7 +245,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
   private void reached(boolean stored) {
     storing = true;
     if (stored) {
-      database.answered();
+      database.reportAvailable();
     }
   }
 

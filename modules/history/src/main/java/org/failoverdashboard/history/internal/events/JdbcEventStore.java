@@ -12,12 +12,12 @@ import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
-import org.failoverdashboard.regions.api.OneInstance;
+import org.failoverdashboard.regions.api.SingletonBean;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -29,7 +29,7 @@ import org.failoverdashboard.regions.api.time.Time;
  * <p>If the end of an incident was lost in a crash or a restore, the incident ends at the time when
  * its cluster was next seen to accept writes.
  */
-@OneInstance
+@SingletonBean
 public final class JdbcEventStore implements EventStore {
   private static final String DELETED = "inventory.cluster_deleted";
 
@@ -82,7 +82,7 @@ public final class JdbcEventStore implements EventStore {
 
   private final DataSource control;
   private final Actor by;
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
 
   /**
@@ -92,11 +92,11 @@ public final class JdbcEventStore implements EventStore {
   public JdbcEventStore(
       DataSource control,
       @ConfigProperty(name = "failover.observer") String observer,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     this.control = control;
     this.by = Actor.observer(observer);
-    this.ids = ids;
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
@@ -109,9 +109,9 @@ public final class JdbcEventStore implements EventStore {
   }
 
   /** Closes abandoned incidents. It takes the append lock only if there are any. */
-  public void endLeftOpen() throws SQLException {
+  public void closeAbandonedIncidents() throws SQLException {
     try (Connection connection = control.getConnection()) {
-      if (seenWell(connection).isEmpty() && ofDeleted(connection).isEmpty()) {
+      if (recovered(connection).isEmpty() && ofDeleted(connection).isEmpty()) {
         return;
       }
     }
@@ -119,7 +119,7 @@ public final class JdbcEventStore implements EventStore {
         .transaction(connection -> {
           // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
-          return appendAll(connection, seenWell(connection))
+          return appendAll(connection, recovered(connection))
               + appendAll(connection, ofDeleted(connection));
         });
   }
@@ -131,7 +131,7 @@ public final class JdbcEventStore implements EventStore {
     return ends.size();
   }
 
-  private List<DomainEvent> seenWell(Connection connection) throws SQLException {
+  private List<DomainEvent> recovered(Connection connection) throws SQLException {
     String reason =
         "the cluster recovered, but no instance recorded the end of the incident at the time";
     return ends(connection, SEEN_WELL, IncidentPhase.RECOVERED, reason);
@@ -155,7 +155,7 @@ public final class JdbcEventStore implements EventStore {
           Instant ended = at == null ? time.now() : at.toInstant();
           String type = IncidentProjection.type(phase);
           return new DomainEvent(
-              ids.next(), row.getString(2), type, ended, by, incident, reason, Map.of());
+              idGenerator.next(), row.getString(2), type, ended, by, incident, reason, Map.of());
         });
   }
 }

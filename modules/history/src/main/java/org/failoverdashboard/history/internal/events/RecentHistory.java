@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.domain.incidents.IncidentTrails;
+import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
@@ -40,7 +40,7 @@ public final class RecentHistory {
 
   private final Listener listener;
   private final LinkedHashMap<UUID, RecordedEvent> events = new LinkedHashMap<>();
-  private final IncidentTrails trails = new IncidentTrails(INCIDENTS);
+  private final IncidentEventCache trails = new IncidentEventCache(INCIDENTS);
 
   public RecentHistory(Listener listener) {
     this.listener = listener;

@@ -7,10 +7,10 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Set;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.past.InventoryProof;
+import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.InventoryStates;
-import org.failoverdashboard.history.domain.past.KeptState;
+import org.failoverdashboard.history.domain.past.RetentionSnapshot;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.postgres.Sql;
@@ -60,31 +60,31 @@ public final class InventoryReplay {
   }
 
   /** Both are read as of one moment: an edit and its events are in both or in neither. */
-  public InventoryProof compare() throws SQLException {
+  public InventoryVerification compare() throws SQLException {
     try (Connection connection = control.getConnection()) {
       connection.setAutoCommit(false);
       try {
         // Of this transaction: a pooler gives the next one another session.
         Sql.execute(connection, "set transaction isolation level repeatable read");
-        return told(connection).compare(stored(connection));
+        return replayed(connection).compare(stored(connection));
       } finally {
         connection.rollback();
       }
     }
   }
 
-  private static InventoryStates told(Connection connection) throws SQLException {
+  private static InventoryStates replayed(Connection connection) throws SQLException {
     InventoryStates told = new InventoryStates();
     Set<String> types = new HashSet<>(InventoryProjection.types());
-    types.add(KeptState.TYPE);
+    types.add(RetentionSnapshot.TYPE);
     try (PreparedStatement statement = connection.prepareStatement(EVENTS)) {
       statement.setFetchSize(PAGE);
       statement.setArray(1, connection.createArrayOf("text", types.toArray()));
-      statement.setString(2, KeptState.TYPE);
+      statement.setString(2, RetentionSnapshot.TYPE);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           DomainEvent event = EventReader.event(rows).content().toDomainEvent();
-          KeptState.of(event).ifPresentOrElse(told::begin, () -> told.add(event));
+          RetentionSnapshot.of(event).ifPresentOrElse(told::begin, () -> told.add(event));
         }
       }
     }

@@ -17,16 +17,16 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
-import org.failoverdashboard.history.domain.events.RetiredEvents;
+import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.past.InventoryProjection;
-import org.failoverdashboard.history.domain.past.KeptState;
+import org.failoverdashboard.history.domain.past.RetentionSnapshot;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.OneInstance;
+import org.failoverdashboard.regions.api.SingletonBean;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The deletion, the new chain anchors, the inventory snapshots and the retention events are one
  * transaction.
  */
-@OneInstance
+@SingletonBean
 public final class EventRetention {
   private static final Logger LOG = System.getLogger(EventRetention.class.getName());
 
@@ -47,12 +47,12 @@ public final class EventRetention {
   /** Of a backlog the rest goes the next time. */
   private static final int TURNS = 20;
 
-  private record Gone(Instant before, List<RetiredEvents> retired) {}
+  private record Gone(Instant before, List<PurgedEvents> retired) {}
 
   private final DataSource control;
   private final StateReader stateReader;
   private final Actor by;
-  private final Ids ids;
+  private final IdGenerator idGenerator;
   private final Time time;
 
   /**
@@ -62,17 +62,17 @@ public final class EventRetention {
   public EventRetention(
       DataSource control,
       @ConfigProperty(name = "failover.observer") String observer,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
     this.control = control;
     this.stateReader = new StateReader(control);
     this.by = Actor.observer(observer);
-    this.ids = ids;
+    this.idGenerator = idGenerator;
     this.time = time;
   }
 
   /** How many events went. */
-  public long retire() throws SQLException {
+  public long purge() throws SQLException {
     long events = 0;
     for (int turn = 0; turn < TURNS; turn++) {
       long went = retireSome();
@@ -93,10 +93,10 @@ public final class EventRetention {
       try {
         Gone gone = ask(connection);
         if (!gone.retired().isEmpty()) {
-          EventAppender.appendTo(connection, told(gone));
+          EventAppender.appendTo(connection, toEvents(gone));
         }
         connection.commit();
-        return gone.retired().stream().mapToLong(RetiredEvents::events).sum();
+        return gone.retired().stream().mapToLong(PurgedEvents::events).sum();
       } catch (SQLException | RuntimeException e) {
         EventAppender.rollBack(connection, e);
         throw e;
@@ -104,21 +104,21 @@ public final class EventRetention {
     }
   }
 
-  private List<DomainEvent> told(Gone gone) throws SQLException {
+  private List<DomainEvent> toEvents(Gone gone) throws SQLException {
     List<DomainEvent> told = new ArrayList<>();
-    for (RetiredEvents retired : gone.retired()) {
+    for (PurgedEvents retired : gone.retired()) {
       // By another connection, which sees what this transaction deleted until it is committed.
       stateReader
           .after(retired.stream(), retired.end().version())
-          .ifPresent(kept -> told.add(kept.told(ids.next(), time.now(), by)));
+          .ifPresent(kept -> told.add(kept.toEvent(idGenerator.next(), time.now(), by)));
     }
-    told.add(RetiredEvents.told(ids.next(), time.now(), by, gone.before(), gone.retired()));
+    told.add(PurgedEvents.toEvent(idGenerator.next(), time.now(), by, gone.before(), gone.retired()));
     return told;
   }
 
   private static Gone ask(Connection connection) throws SQLException {
     Instant before = Instant.MIN;
-    List<RetiredEvents> retired = new ArrayList<>();
+    List<PurgedEvents> retired = new ArrayList<>();
     try (PreparedStatement statement =
         connection.prepareStatement("select * from retire_events(?)")) {
       statement.setInt(1, EVENTS_AT_ONCE);
@@ -126,7 +126,7 @@ public final class EventRetention {
         while (rows.next()) {
           before = rows.getObject("before", OffsetDateTime.class).toInstant();
           retired.add(
-              new RetiredEvents(
+              new PurgedEvents(
                   rows.getString("stream"),
                   new Link(
                       rows.getLong("version"), HexFormat.of().formatHex(rows.getBytes("hash"))),
@@ -154,7 +154,7 @@ public final class EventRetention {
     }
 
     /** Empty when no event up to that version, of those that are there, changed anything. */
-    Optional<KeptState> after(String stream, long version) throws SQLException {
+    Optional<RetentionSnapshot> after(String stream, long version) throws SQLException {
       String[] types = InventoryProjection.types().toArray(String[]::new);
       List<StoredEvent> changes = reader.read(CHANGES, stream, version, types);
       if (changes.isEmpty()) {
@@ -164,13 +164,13 @@ public final class EventRetention {
       for (StoredEvent change : changes) {
         state = InventoryProjection.after(state, change.content().toDomainEvent());
       }
-      return Optional.of(new KeptState(stream, state));
+      return Optional.of(new RetentionSnapshot(stream, state));
     }
 
     private @Nullable Map<String, Object> kept(String stream) throws SQLException {
-      return reader.read(KEPT, KeptState.TYPE, stream).stream()
-          .flatMap(event -> KeptState.of(event.content().toDomainEvent()).stream())
-          .map(KeptState::state)
+      return reader.read(KEPT, RetentionSnapshot.TYPE, stream).stream()
+          .flatMap(event -> RetentionSnapshot.of(event.content().toDomainEvent()).stream())
+          .map(RetentionSnapshot::state)
           .findFirst()
           .orElse(null);
     }

@@ -6,7 +6,7 @@ import java.lang.System.Logger.Level;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
 import java.util.List;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.internal.events.DiskJournal;
 
 /**
@@ -42,7 +42,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
 
   @Override
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
-  public boolean keep(List<Sample> batch) {
+  public boolean append(List<NodeSample> batch) {
     try {
       boolean kept = journal.append(List.of(SampleCodec.write(batch)));
       samples += kept ? batch.size() : 0;
@@ -55,7 +55,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
   }
 
   @Override
-  public List<Sample> oldest() {
+  public List<NodeSample> oldest() {
     try {
       List<byte[]> records = journal.oldest(1);
       handedOut = records.stream().mapToInt(record -> record.length / SampleCodec.BYTES).sum();
@@ -99,7 +99,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
 
   /** Written by another version, say. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
-  private List<Sample> read(byte[] record) {
+  private List<NodeSample> read(byte[] record) {
     try {
       return SampleCodec.read(record);
     } catch (BufferUnderflowException | IllegalArgumentException e) {

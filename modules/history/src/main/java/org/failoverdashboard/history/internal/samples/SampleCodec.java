@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +26,9 @@ public final class SampleCodec {
 
   private SampleCodec() {}
 
-  public static byte[] write(List<Sample> samples) {
+  public static byte[] write(List<NodeSample> samples) {
     ByteBuffer buffer = ByteBuffer.allocate(samples.size() * BYTES);
-    for (Sample sample : samples) {
+    for (NodeSample sample : samples) {
       UUID node = sample.node().value();
       buffer.putLong(node.getMostSignificantBits()).putLong(node.getLeastSignificantBits());
       buffer.putLong(ChronoUnit.MICROS.between(Instant.EPOCH, sample.at()));
@@ -41,20 +41,20 @@ public final class SampleCodec {
     return buffer.array();
   }
 
-  public static List<Sample> read(byte[] bytes) {
+  public static List<NodeSample> read(byte[] bytes) {
     if (bytes.length % BYTES != 0) {
       throw new IllegalArgumentException(
           bytes.length + " bytes is not a multiple of the sample size");
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    List<Sample> samples = new ArrayList<>(bytes.length / BYTES);
+    List<NodeSample> samples = new ArrayList<>(bytes.length / BYTES);
     while (buffer.hasRemaining()) {
       samples.add(one(buffer));
     }
     return samples;
   }
 
-  private static Sample one(ByteBuffer buffer) {
+  private static NodeSample one(ByteBuffer buffer) {
     NodeId node = new NodeId(new UUID(buffer.getLong(), buffer.getLong()));
     Instant at = Instant.EPOCH.plus(buffer.getLong(), ChronoUnit.MICROS);
     long lagBytes = buffer.getLong();
@@ -62,7 +62,7 @@ public final class SampleCodec {
     double latencyMs = buffer.getDouble();
     double walRate = buffer.getDouble();
     int known = buffer.get();
-    return new Sample(
+    return new NodeSample(
         node,
         at,
         (known & AVAILABLE) != 0,
@@ -72,7 +72,7 @@ public final class SampleCodec {
         (known & WAL_RATE) == 0 ? null : Double.valueOf(walRate));
   }
 
-  private static int known(Sample sample) {
+  private static int known(NodeSample sample) {
     return (sample.available() ? AVAILABLE : 0)
         | (sample.lagBytes() == null ? 0 : LAG_BYTES)
         | (sample.lagMs() == null ? 0 : LAG_MS)

@@ -1,15 +1,15 @@
 package org.failoverdashboard.history.internal.samples;
 
 import java.util.List;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 
 /** Buffers samples while the control database is unavailable. Used by one thread. */
 public interface SampleJournal {
   /** Appends all samples; returns false if they cannot be stored. */
-  boolean keep(List<Sample> samples);
+  boolean append(List<NodeSample> samples);
 
   /** The oldest batch that is kept. */
-  List<Sample> oldest();
+  List<NodeSample> oldest();
 
   /** Removes the entries last returned by {@link #oldest}. */
   void removeOldest();
@@ -24,12 +24,12 @@ public interface SampleJournal {
   SampleJournal NONE =
       new SampleJournal() {
         @Override
-        public boolean keep(List<Sample> samples) {
+        public boolean append(List<NodeSample> samples) {
           return false;
         }
 
         @Override
-        public List<Sample> oldest() {
+        public List<NodeSample> oldest() {
           return List.of();
         }
 

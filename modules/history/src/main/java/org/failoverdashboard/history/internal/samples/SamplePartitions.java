@@ -8,8 +8,8 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.history.api.charts.SampleLevel;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
@@ -27,25 +27,25 @@ public final class SamplePartitions {
   }
 
   /** Creates the missing partitions for a time range. */
-  public void make(SampleLevel level, Instant from, Instant to) throws SQLException {
+  public void make(SampleResolution level, Instant from, Instant to) throws SQLException {
     try (Connection connection = control.getConnection()) {
       make(connection, level, from, to);
     }
   }
 
-  public static void make(Connection connection, SampleLevel level, Instant from, Instant to)
+  public static void make(Connection connection, SampleResolution level, Instant from, Instant to)
       throws SQLException {
     Sql.call(connection, "select make_sample_partitions(?, ?, ?)", level.table(), from, to);
   }
 
   /** Drops those whose every row lies before the moment; their names. */
-  List<String> drop(SampleLevel level, Instant before) throws SQLException {
+  List<String> drop(SampleResolution level, Instant before) throws SQLException {
     String sql = "select * from drop_sample_partitions(?, ?)";
     return Sql.list(control, sql, row -> row.getString(1), level.table(), before);
   }
 
   /** A statement that makes what these samples need. */
-  static String covering(List<Sample> samples) {
+  static String covering(List<NodeSample> samples) {
     Instant first = samples.getFirst().at();
     Instant last = samples.getLast().at();
     return Duration.between(first, last).abs().compareTo(WIDEST_BATCH) > 0

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.regions.api.OneInstance;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.regions.api.SingletonBean;
 
 /** A bounded queue of samples waiting to be stored. A full queue drops and counts new samples. */
-@OneInstance
+@SingletonBean
 public final class SampleQueue {
   private final int bound;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition filled = lock.newCondition();
-  private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+  private final ArrayDeque<NodeSample> samples = new ArrayDeque<>();
   private long refused;
 
   /** A sample takes about a hundred bytes: the default is some 20 MB. */
@@ -29,7 +29,7 @@ public final class SampleQueue {
   }
 
   /** Returns at once, whether or not there was room. */
-  public void offer(List<Sample> taken) {
+  public void offer(List<NodeSample> taken) {
     lock.lock();
     try {
       int room = Math.min(bound - samples.size(), taken.size());
@@ -42,14 +42,14 @@ public final class SampleQueue {
   }
 
   /** Takes the oldest, at most so many; none when none came for so long. */
-  List<Sample> take(int limit, Duration patience) throws InterruptedException {
+  List<NodeSample> take(int limit, Duration patience) throws InterruptedException {
     lock.lockInterruptibly();
     try {
       long nanos = patience.toNanos();
       while (samples.isEmpty() && nanos > 0) {
         nanos = filled.awaitNanos(nanos);
       }
-      List<Sample> batch = new ArrayList<>(Math.min(limit, samples.size()));
+      List<NodeSample> batch = new ArrayList<>(Math.min(limit, samples.size()));
       while (batch.size() < limit && !samples.isEmpty()) {
         batch.add(samples.removeFirst());
       }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
@@ -52,7 +52,7 @@ public final class SampleStore {
   }
 
   /** Writes samples that were never tried before, all or none. */
-  public void append(List<Sample> samples) throws SQLException {
+  public void append(List<NodeSample> samples) throws SQLException {
     write(samples, "copy sample (" + SampleCopy.COLUMNS + ") from stdin", List.of(), List.of());
   }
 
@@ -60,7 +60,7 @@ public final class SampleStore {
    * Writes samples, skipping those stored by an earlier attempt. It creates partitions for old
    * samples.
    */
-  public void appendAgain(List<Sample> samples) throws SQLException {
+  public void appendAgain(List<NodeSample> samples) throws SQLException {
     write(
         samples,
         "copy sample_again (" + SampleCopy.COLUMNS + ") from stdin",
@@ -70,7 +70,7 @@ public final class SampleStore {
         List.of("insert into sample select * from sample_again on conflict do nothing"));
   }
 
-  private void write(List<Sample> samples, String copy, List<String> before, List<String> after)
+  private void write(List<NodeSample> samples, String copy, List<String> before, List<String> after)
       throws SQLException {
     try (Connection connection = control.getConnection()) {
       connection.setAutoCommit(false);
@@ -97,10 +97,10 @@ public final class SampleStore {
     }
   }
 
-  private void learnSeries(Connection connection, List<Sample> samples) throws SQLException {
+  private void learnSeries(Connection connection, List<NodeSample> samples) throws SQLException {
     UUID[] unknown =
         samples.stream()
-            .map(Sample::node)
+            .map(NodeSample::node)
             .filter(node -> !series.containsKey(node))
             .map(NodeId::value)
             .distinct()
@@ -124,7 +124,7 @@ public final class SampleStore {
         nodes);
   }
 
-  private static void markDue(Connection connection, List<Sample> samples) throws SQLException {
+  private static void markDue(Connection connection, List<NodeSample> samples) throws SQLException {
     TreeSet<Instant> minutes = new TreeSet<>();
     samples.forEach(sample -> minutes.add(sample.at().truncatedTo(ChronoUnit.MINUTES)));
     Object[] marks =
@@ -142,15 +142,15 @@ public final class SampleStore {
 
     private SampleCopy() {}
 
-    static byte[] lines(List<Sample> samples, Map<NodeId, Integer> series) {
+    static byte[] lines(List<NodeSample> samples, Map<NodeId, Integer> series) {
       StringBuilder lines = new StringBuilder(samples.size() * 64);
-      for (Sample sample : samples) {
+      for (NodeSample sample : samples) {
         line(lines, sample, String.valueOf(series.get(sample.node())));
       }
       return lines.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void line(StringBuilder lines, Sample sample, String series) {
+    private static void line(StringBuilder lines, NodeSample sample, String series) {
       Instant at = sample.at();
       lines.append(at).append('\t');
       lines.append(orNull(sample.lagBytes())).append('\t');

@@ -5,7 +5,7 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
@@ -20,7 +20,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   private static final Logger LOG = System.getLogger(SampleWriter.class.getName());
 
   private static final int BATCH = 10_000;
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final SampleQueue queue;
@@ -29,7 +29,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   private final SampleJournal journal;
   private final Time time;
 
-  private List<Sample> batch = List.of();
+  private List<NodeSample> batch = List.of();
   private boolean tried;
 
   /** Whether a partition is known to be there: those of a new installation are made meanwhile. */
@@ -86,7 +86,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   /** Puts what waits into the journal; samples are worth less than a write for each second. */
   private void keepMeanwhile() throws InterruptedException {
     take(Duration.ZERO);
-    if (!batch.isEmpty() && journal.keep(batch)) {
+    if (!batch.isEmpty() && journal.append(batch)) {
       done();
     }
     if (!stopping) {
@@ -105,13 +105,13 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   /** Whether the store could be reached. */
   private boolean writes() throws InterruptedException {
     try {
-      List<Sample> kept = journal.oldest();
+      List<NodeSample> kept = journal.oldest();
       if (!kept.isEmpty()) {
         storeAgain(kept);
         journal.removeOldest();
         return true;
       }
-      take(PATIENCE);
+      take(POLL_TIMEOUT);
       store();
       done();
       storing = true;
@@ -138,7 +138,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
     store.append(batch);
   }
 
-  private void storeAgain(List<Sample> samples) throws SQLException {
+  private void storeAgain(List<NodeSample> samples) throws SQLException {
     try {
       store.appendAgain(samples);
     } catch (SQLException e) {

@@ -18,17 +18,17 @@ class EventContentTest {
 
   @Test
   void whatHappensInARequestBelongsToIt() {
-    CurrentRequest.answer(
+    CurrentRequest.runWithId(
         REQUEST,
         () -> {
-          EventContent content = EventContent.of(CurrentRequest.mark(events.numbered(1)));
+          EventContent content = EventContent.of(CurrentRequest.correlate(events.numbered(1)));
           assertThat(content.correlation()).isEqualTo(REQUEST);
           assertThat(content.cause()).isNull();
           assertThat(content.toDomainEvent().correlation()).isEqualTo(REQUEST);
           return null;
         });
 
-    assertThat(EventContent.of(CurrentRequest.mark(events.numbered(2))).correlation()).isNull();
+    assertThat(EventContent.of(CurrentRequest.correlate(events.numbered(2))).correlation()).isNull();
   }
 
   @Test
@@ -37,7 +37,7 @@ class EventContentTest {
     UUID incident = events.nextId();
     Map<String, Object> ordered = Map.of("operation", order.toString());
     DomainEvent begun = events.phase(incident, IncidentPhase.ORDERED, 0, ordered);
-    DomainEvent promoted = events.phase(incident, IncidentPhase.PROMOTED, 5, Map.of()).in(REQUEST);
+    DomainEvent promoted = events.phase(incident, IncidentPhase.PROMOTED, 5, Map.of()).withRequest(REQUEST);
 
     assertThat(EventContent.of(begun).correlation()).isEqualTo(order);
     assertThat(EventContent.of(begun).cause()).isEqualTo(order);

@@ -13,8 +13,8 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
-import org.failoverdashboard.history.api.incidents.Reliability.OfCluster;
-import org.failoverdashboard.history.api.incidents.Reliability.Spread;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport.ClusterReliability;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport.Distribution;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,7 @@ class ReliabilityProjectionTest {
 
   @Test
   void aClusterWithoutIncidentsWasThereAllTheTime() {
-    OfCluster quiet = projection.of(List.of("quiet"), List.of()).getFirst();
+    ClusterReliability quiet = projection.of(List.of("quiet"), List.of()).getFirst();
 
     assertThat(quiet.availability()).isEqualTo(1);
     assertThat(quiet.budgetMs()).isEqualTo(864_000);
@@ -40,15 +40,15 @@ class ReliabilityProjectionTest {
 
   @Test
   void eachClusterIsMeasuredAgainstItsOwnObjective() {
-    List<OfCluster> told = projection.of(List.of("lax", "quiet"), List.of());
+    List<ClusterReliability> told = projection.of(List.of("lax", "quiet"), List.of());
 
-    assertThat(told).extracting(OfCluster::objective).containsExactly(0.9, 0.999);
-    assertThat(told).extracting(OfCluster::budgetMs).containsExactly(86_400_000L, 864_000L);
+    assertThat(told).extracting(ClusterReliability::objective).containsExactly(0.9, 0.999);
+    assertThat(told).extracting(ClusterReliability::budgetMs).containsExactly(86_400_000L, 864_000L);
   }
 
   @Test
   void anOutageLastsFromTheSuspicionToTheFirstWrite() {
-    OfCluster told = told(failover(FROM.plusSeconds(100), 4_000L, 60));
+    ClusterReliability told = told(failover(FROM.plusSeconds(100), 4_000L, 60));
 
     assertThat(told.downtimeMs()).isEqualTo(4_000);
     assertThat(told.budgetLeftMs()).isEqualTo(860_000);
@@ -59,7 +59,7 @@ class ReliabilityProjectionTest {
 
   @Test
   void outagesThatOverlapOrReachOverTheSpanCountOnceAndWithinIt() {
-    OfCluster told =
+    ClusterReliability told =
         told(
             failover(FROM.minusSeconds(2), 5_000L, 5),
             failover(FROM.plusSeconds(2), 3_000L, 5),
@@ -72,7 +72,7 @@ class ReliabilityProjectionTest {
 
   @Test
   void aPrimaryThatConfirmsNoWriteIsOutThoughItAnswers() {
-    OfCluster told =
+    ClusterReliability told =
         told(
             incident(
                 Kind.STALL, State.RECOVERED, FROM.plusSeconds(10), FROM.plusSeconds(40), null));
@@ -84,7 +84,7 @@ class ReliabilityProjectionTest {
 
   @Test
   void whatHasNotEndedIsOutUntilNow() {
-    OfCluster told = told(incident(Kind.FAILOVER, State.BLOCKED, TO.minusSeconds(7), null, null));
+    ClusterReliability told = told(incident(Kind.FAILOVER, State.BLOCKED, TO.minusSeconds(7), null, null));
 
     assertThat(told.downtimeMs()).isEqualTo(7_000);
     assertThat(told.mttrMs()).isNull();
@@ -105,7 +105,7 @@ class ReliabilityProjectionTest {
     Incident refusedBefore =
         incident(Kind.SWITCHOVER, State.RESTORED, begun, begun.plusSeconds(5), null);
 
-    OfCluster told = told(done, refusedBefore);
+    ClusterReliability told = told(done, refusedBefore);
 
     assertThat(told.downtimeMs()).isEqualTo(40);
     assertThat(told.mttrMs()).isNull();
@@ -117,7 +117,7 @@ class ReliabilityProjectionTest {
     Instant begun = FROM.plusSeconds(10);
 
     assertThat(told(incident(Kind.DRILL, State.RESOLVED, begun, begun.plusSeconds(9), 700L)))
-        .extracting(OfCluster::downtimeMs)
+        .extracting(ClusterReliability::downtimeMs)
         .isEqualTo(700L);
     assertThat(
             told(
@@ -128,7 +128,7 @@ class ReliabilityProjectionTest {
                     begun.plusSeconds(9),
                     null,
                     phase(IncidentPhase.ORDERED, begun))))
-        .extracting(OfCluster::downtimeMs)
+        .extracting(ClusterReliability::downtimeMs)
         .isEqualTo(0L);
   }
 
@@ -139,12 +139,12 @@ class ReliabilityProjectionTest {
       twenty[i] = failover(FROM.plusSeconds(1_000L * i), 100L * (i + 1), 5);
     }
 
-    assertThat(told(twenty).rtoMs()).isEqualTo(new Spread(20, 1_000, 1_900, 2_000));
+    assertThat(told(twenty).rtoMs()).isEqualTo(new Distribution(20, 1_000, 1_900, 2_000));
   }
 
   @Test
   void aPrimaryThatCameBackByItselfIsACauseOfItsOwn() {
-    OfCluster told =
+    ClusterReliability told =
         told(
             incident(
                 Kind.FAILOVER, State.RECOVERED, FROM.plusSeconds(1), FROM.plusSeconds(4), null));
@@ -153,7 +153,7 @@ class ReliabilityProjectionTest {
     assertThat(told.downtimeMs()).isEqualTo(3_000);
   }
 
-  private OfCluster told(Incident... incidents) {
+  private ClusterReliability told(Incident... incidents) {
     return projection.of(List.of(), List.of(incidents)).getFirst();
   }
 

@@ -88,7 +88,7 @@ class ReportProjectionTest {
             List.of(RecordedEvent.waiting(paused)));
 
     assertThat(told.deeds())
-        .extracting(deed -> deed.reason())
+        .extracting(userAction -> userAction.reason())
         .containsExactly("to be sure", "a fibre was cut");
     assertThat(told.timeline().getFirst().event()).isEqualTo(paused);
     assertThat(told.notes()).extracting(each -> each.text()).containsExactly("a fibre was cut");

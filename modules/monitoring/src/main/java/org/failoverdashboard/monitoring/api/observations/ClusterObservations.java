@@ -30,7 +30,7 @@ public record ClusterObservations(
     Set<NodeId> replaced,
     boolean ledElsewhere) {
   /** One second to connect and one to authenticate: the driver's shortest timeouts. */
-  private static final Duration SLOWEST_LOOK = Duration.ofSeconds(2);
+  private static final Duration SLOWEST_PROBE = Duration.ofSeconds(2);
 
   /** The default of {@code wal_sender_timeout} and {@code wal_receiver_timeout}. */
   private static final Duration SLOWEST_END = Duration.ofMinutes(1);
@@ -46,19 +46,19 @@ public record ClusterObservations(
   }
 
   /** Returns a copy with the given successor; null for none. */
-  public ClusterObservations succeeded(@Nullable NodeId by) {
+  public ClusterObservations withSuccessor(@Nullable NodeId by) {
     return Objects.equals(successor, by)
         ? this
         : new ClusterObservations(cluster, nodes, by, replaced, ledElsewhere);
   }
 
   /** Returns a copy with the given former primaries. */
-  public ClusterObservations replacing(Set<NodeId> primaries) {
+  public ClusterObservations withFormerPrimaries(Set<NodeId> primaries) {
     return new ClusterObservations(cluster, nodes, successor, primaries, ledElsewhere);
   }
 
   /** Returns a copy with a new value of {@link #ledElsewhere}. */
-  public ClusterObservations ledByOthers(boolean is) {
+  public ClusterObservations withExternalManagement(boolean is) {
     return new ClusterObservations(cluster, nodes, successor, replaced, is);
   }
 
@@ -91,7 +91,7 @@ public record ClusterObservations(
    * Returns the nodes with the given {@code application_name}. PostgreSQL ignores case (syncrep.c)
    * and allows duplicates.
    */
-  public List<NodeObservations> reportingAs(String name) {
+  public List<NodeObservations> nodesWithApplicationName(String name) {
     return nodes.stream().filter(seen -> seen.receiverName().equalsIgnoreCase(name)).toList();
   }
 
@@ -110,7 +110,7 @@ public record ClusterObservations(
   public boolean sentLast(NodeObservations gone, NodeObservations to) {
     return lists(gone, gone.lastKnown().filter(ServerState::inRecovery), to)
         && gone.unusableSince().stream()
-            .anyMatch(since -> !to.heardSince(since + SLOWEST_END.toNanos()));
+            .anyMatch(since -> !to.receivedMessageSince(since + SLOWEST_END.toNanos()));
   }
 
   private boolean lists(NodeObservations from, Optional<ServerState> said, NodeObservations to) {
@@ -120,7 +120,7 @@ public record ClusterObservations(
             .map(ServerState.Sender::name)
             .filter(name ->
                 name.equalsIgnoreCase(to.receiverName()) || name.equalsIgnoreCase(to.node().name()))
-            .anyMatch(name -> reportingAs(name).stream().allMatch(to::equals));
+            .anyMatch(name -> nodesWithApplicationName(name).stream().allMatch(to::equals));
   }
 
   /** Returns the published primary's last known WAL senders with the standby's application name. */
@@ -135,10 +135,10 @@ public record ClusterObservations(
   }
 
   /** Returns how many receivers with the standby's application name each node last reported. */
-  public SharedName<NodeObservations> nameOf(
+  public SharedApplicationName<NodeObservations> nameOf(
       NodeObservations standby, Set<NodeObservations> bearers) {
     String name = standby.receiverName();
-    return new SharedName<>(
+    return new SharedApplicationName<>(
         primary().map(it -> receivers(it, name)).orElse(0L),
         others().stream().collect(Collectors.toMap(it -> it, it -> receivers(it, name))),
         bearers);
@@ -162,11 +162,11 @@ public record ClusterObservations(
     List<ServerState.Sender> senders = sendersTo(standby);
     Lsn confirmed =
         senders.stream()
-            .map(sender -> Recovery.lastRecord(sender.flushed(), sender.replayed()))
+            .map(sender -> ReplayProgress.lastRecord(sender.flushed(), sender.replayed()))
             .min(Comparator.naturalOrder())
             .orElse(Lsn.ZERO);
     long holders =
-        reportingAs(standby.receiverName()).stream()
+        nodesWithApplicationName(standby.receiverName()).stream()
             .filter(other -> !other.equals(standby) && holds(other, confirmed))
             .count();
     return holders < senders.size() ? confirmed : Lsn.ZERO;
@@ -186,13 +186,13 @@ public record ClusterObservations(
   }
 
   /** Returns the lowest position that the standby must have reached by its last probe. */
-  public Lsn heldBefore(NodeObservations standby) {
+  public Lsn expectedPosition(NodeObservations standby) {
     boolean since =
         primary()
             .map(NodeObservations::lastAnswer)
-            .filter(answer -> standby.answeredSince(answer.endNanos()))
+            .filter(answer -> standby.respondedSince(answer.endNanos()))
             .isPresent();
-    Lsn own = standby.held();
+    Lsn own = standby.highestPosition();
     return since ? own.max(confirmedBy(standby)) : own;
   }
 
@@ -207,13 +207,13 @@ public record ClusterObservations(
       if (seen.node().id().equals(observation.node())) {
         return seen.after(observation);
       }
-      return primaryWrites ? seen.beside(observation) : seen;
+      return primaryWrites ? seen.withWritablePrimary(observation) : seen;
     });
   }
 
   /** Returns a copy with the result of a test write on a node. */
-  public ClusterObservations checked(NodeId id, @Nullable WriteCheck check) {
-    return each(seen -> seen.node().id().equals(id) ? seen.checked(check) : seen);
+  public ClusterObservations withWriteCheck(NodeId id, @Nullable WriteCheck check) {
+    return each(seen -> seen.node().id().equals(id) ? seen.withWriteCheck(check) : seen);
   }
 
   /** No transaction ID is left (PostgreSQL manual, 24.1.5). */
@@ -223,7 +223,7 @@ public record ClusterObservations(
    * Whether the primary is out of disk space or transaction IDs. Its standbys hold the same data,
    * so failovers could alternate between servers that all reject writes.
    */
-  public boolean lackRoom() {
+  public boolean primaryOutOfSpace() {
     return primary()
         .map(primary -> primary.writes().check())
         .map(WriteCheck::result)
@@ -235,13 +235,13 @@ public record ClusterObservations(
   }
 
   /** Returns a copy in which the standby is known to stream from the given address. */
-  public ClusterObservations streams(NodeId id, HostPort from, long atNanos) {
-    return each(seen -> seen.node().id().equals(id) ? seen.streams(from, atNanos) : seen);
+  public ClusterObservations withStreaming(NodeId id, HostPort from, long atNanos) {
+    return each(seen -> seen.node().id().equals(id) ? seen.withStreaming(from, atNanos) : seen);
   }
 
   /** Returns a copy with a node's timeline history. */
-  public ClusterObservations told(NodeId id, TimelineHistory history) {
-    return each(seen -> seen.node().id().equals(id) ? seen.told(history) : seen);
+  public ClusterObservations withHistory(NodeId id, TimelineHistory history) {
+    return each(seen -> seen.node().id().equals(id) ? seen.withHistory(history) : seen);
   }
 
   /** Returns the observations after an attempt to open a new connection; null means success. */
@@ -261,20 +261,20 @@ public record ClusterObservations(
   }
 
   /** Returns where a node's WAL diverges from the published primary's, if it is known to. */
-  public Optional<Lineage.Fork> fork(NodeObservations node) {
+  public Optional<WalLineage.Fork> fork(NodeObservations node) {
     return node.lineage()
         .flatMap(theirs ->
             primary()
                 .flatMap(primary -> primary.lineage().or(() -> ancestorOf(theirs, primary)))
-                .flatMap(theirs::partsFrom));
+                .flatMap(theirs::divergenceFrom));
   }
 
   /** Derives a primary's unreadable history from a later timeline, assumed to descend from it. */
-  private static Optional<Lineage> ancestorOf(Lineage later, NodeObservations primary) {
+  private static Optional<WalLineage> ancestorOf(WalLineage later, NodeObservations primary) {
     return primary
         .lastKnown()
         .filter(state -> state.timeline() < later.history().timeline())
-        .map(state -> new Lineage(later.history().until(state.timeline()), state.position()));
+        .map(state -> new WalLineage(later.history().until(state.timeline()), state.position()));
   }
 
   /** Returns a copy for a changed inventory. Remaining nodes keep their observations. */
@@ -285,7 +285,7 @@ public record ClusterObservations(
             .map(node ->
                 node(node.id())
                     .map(seen -> seen.with(node))
-                    .map(seen -> wasPromoted(seen, changed) ? seen.awaited() : seen)
+                    .map(seen -> wasPromoted(seen, changed) ? seen.awaitingProbe() : seen)
                     .orElseGet(() -> NodeObservations.none(node)))
             .toList(),
         changed.term() == cluster.term() ? successor : null,
@@ -311,7 +311,7 @@ public record ClusterObservations(
   public Duration staleAfter() {
     Policy policy = cluster.policy();
     long probeNanos = policy.probeInterval().toNanos();
-    long lookNanos = policy.silenceLimit().toNanos() + SLOWEST_LOOK.toNanos();
+    long lookNanos = policy.silenceLimit().toNanos() + SLOWEST_PROBE.toNanos();
     return Duration.ofNanos(4 * probeNanos + 2 * lookNanos);
   }
 }

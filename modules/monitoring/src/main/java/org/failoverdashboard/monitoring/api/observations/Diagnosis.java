@@ -2,8 +2,8 @@ package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.domain.Diagnoser;
-import org.failoverdashboard.monitoring.domain.Stalls;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
+import org.failoverdashboard.monitoring.domain.WriteStallDetector;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
     UNKNOWN;
 
     /** Whether the primary responds, even if it rejects connections or writes. */
-    public boolean primaryAnswers() {
+    public boolean primaryResponds() {
       return switch (this) {
         case HEALTHY, DEGRADED, COMMITS_STALLED, WRITES_STALLED, PRIMARY_REJECTING -> true;
         case PRIMARY_SUSPECTED,
@@ -57,7 +57,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
     }
 
     /** Whether the primary accepts and completes writes. */
-    public boolean takesWrites() {
+    public boolean acceptsWrites() {
       return switch (this) {
         case HEALTHY, DEGRADED -> true;
         case COMMITS_STALLED,
@@ -75,7 +75,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
     }
 
     /** Whether the instance cannot reach the primary, for any reason. */
-    public boolean lost() {
+    public boolean primaryLost() {
       return switch (this) {
         case PRIMARY_SUSPECTED, PRIMARY_UNREACHABLE, PRIMARY_DEAD -> true;
         case HEALTHY,
@@ -98,7 +98,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
    * @param nowNanos the monotonic clock of the instance that made the observations
    */
   public static Diagnosis of(ClusterObservations seen, long nowNanos) {
-    return Diagnoser.diagnose(seen, nowNanos);
+    return ClusterDiagnoser.diagnose(seen, nowNanos);
   }
 
   /**
@@ -108,6 +108,6 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
    * @param nowNanos as in {@link #of}
    */
   public static Optional<Duration> commitTime(ClusterObservations seen, long nowNanos) {
-    return seen.primary().flatMap(primary -> Stalls.commitTime(seen, primary, nowNanos));
+    return seen.primary().flatMap(primary -> WriteStallDetector.commitTime(seen, primary, nowNanos));
   }
 }

@@ -64,7 +64,7 @@ public enum FailureKind {
   }
 
   /** Returns a phrase to follow the node's name, such as {@code refuses connections}. */
-  public String words() {
+  public String description() {
     return words;
   }
 

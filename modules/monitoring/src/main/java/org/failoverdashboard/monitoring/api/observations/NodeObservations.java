@@ -33,14 +33,14 @@ public record NodeObservations(
     @Nullable Observation latest,
     @Nullable Observation lastAnswer,
     @Nullable Long unusableSinceNanos,
-    @Nullable Heard lastHeard,
+    @Nullable LastWalMessage lastHeard,
     @Nullable Long lastStreamingNanos,
-    Writes writes,
+    WriteStatus writes,
     @Nullable TimelineHistory history,
     @Nullable Long rejectedNanos,
-    @Nullable Rise rise,
+    @Nullable ObservedPromotion rise,
     @Nullable Long streamingSinceNanos,
-    @Nullable Comeback comeback) {
+    @Nullable OutageEnd comeback) {
 
   /**
    * What this instance observed of a server's promotion.
@@ -54,7 +54,7 @@ public record NodeObservations(
    * @param apart whether the published primary kept running through the promotion, as with a
    *     restored backup or a test copy, which lacks the primary's later writes
    */
-  public record Rise(
+  public record ObservedPromotion(
       @Nullable ServerState standby,
       boolean wasStandby,
       long sinceNanos,
@@ -68,7 +68,7 @@ public record NodeObservations(
    * @param beforeNanos its last response before a series of outages too close together for its
    *     standbys to reconnect
    */
-  public record Comeback(long sinceNanos, long beforeNanos) {
+  public record OutageEnd(long sinceNanos, long beforeNanos) {
     /** Allows for a standby's reconnect interval, which is 5 s by default. */
     private static final Duration RECONNECTING = Duration.ofSeconds(10);
 
@@ -83,11 +83,11 @@ public record NodeObservations(
 
   public static NodeObservations none(Node node) {
     return new NodeObservations(
-        node, null, null, null, null, null, Writes.UNKNOWN, null, null, null, null, null);
+        node, null, null, null, null, null, WriteStatus.UNKNOWN, null, null, null, null, null);
   }
 
   /** Whether the latest probe shows that the node accepts writes. */
-  public boolean takesWrites() {
+  public boolean acceptsWrites() {
     return current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
@@ -109,7 +109,7 @@ public record NodeObservations(
   }
 
   /** Whether the latest probe succeeded and started at or after the given time. */
-  public boolean answeredSince(long nanos) {
+  public boolean respondedSince(long nanos) {
     return lastAnswer != null && lastAnswer == latest && lastAnswer.atNanos() - nanos >= 0;
   }
 
@@ -123,7 +123,7 @@ public record NodeObservations(
   }
 
   /** Whether this standby received a replication message at or after the given time. */
-  public boolean heardSince(long nanos) {
+  public boolean receivedMessageSince(long nanos) {
     return lastHeard != null && lastHeard.atNanos() - nanos >= 0;
   }
 
@@ -131,7 +131,7 @@ public record NodeObservations(
     if (observation.result() instanceof ProbeResult.Answered answered) {
       ServerState state = answered.state();
       Observation kept =
-          observation.answering(lastKnown().map(state::after).orElseGet(state::first));
+          observation.withState(lastKnown().map(state::after).orElseGet(state::first));
       return new NodeObservations(
           node,
           kept,
@@ -154,7 +154,7 @@ public record NodeObservations(
         since,
         lastHeard,
         lastStreamingNanos,
-        Writes.UNKNOWN,
+        WriteStatus.UNKNOWN,
         history,
         rejected(observation),
         rise,
@@ -171,7 +171,7 @@ public record NodeObservations(
         atNanos,
         lastHeard,
         lastStreamingNanos,
-        Writes.UNKNOWN,
+        WriteStatus.UNKNOWN,
         history,
         rejectedNanos,
         rise,
@@ -180,7 +180,7 @@ public record NodeObservations(
   }
 
   /** Returns a copy whose current state is unknown until the next probe. */
-  NodeObservations awaited() {
+  NodeObservations awaitingProbe() {
     return new NodeObservations(
         node,
         null,
@@ -188,7 +188,7 @@ public record NodeObservations(
         null,
         lastHeard,
         lastStreamingNanos,
-        Writes.UNKNOWN,
+        WriteStatus.UNKNOWN,
         history,
         rejectedNanos,
         rise,
@@ -197,7 +197,7 @@ public record NodeObservations(
   }
 
   /** Returns a copy that records that the published primary was seen accepting writes. */
-  NodeObservations beside(Observation primary) {
+  NodeObservations withWritablePrimary(Observation primary) {
     if (rise == null) {
       return this;
     }
@@ -216,7 +216,7 @@ public record NodeObservations(
         writes,
         history,
         rejectedNanos,
-        new Rise(rise.standby(), rise.wasStandby(), rise.sinceNanos(), beside, apart),
+        new ObservedPromotion(rise.standby(), rise.wasStandby(), rise.sinceNanos(), beside, apart),
         streamingSinceNanos,
         comeback);
   }
@@ -227,7 +227,7 @@ public record NodeObservations(
         && primary
             .answer()
             .filter(state -> lineage().orElseThrow().history().timeline() > state.timeline())
-            .filter(state -> primary.here(state.startedAt()).isBefore(promotedAt().get()))
+            .filter(state -> primary.toLocalClock(state.startedAt()).isBefore(promotedAt().get()))
             .isPresent();
   }
 
@@ -239,7 +239,7 @@ public record NodeObservations(
     Instant since = lineage().map(way -> way.history().since()).orElse(null);
     return lastAnswer == null || since == null
         ? Optional.empty()
-        : Optional.of(lastAnswer.here(since));
+        : Optional.of(lastAnswer.toLocalClock(since));
   }
 
   /** Returns a copy with a changed inventory entry. */
@@ -259,20 +259,20 @@ public record NodeObservations(
         comeback);
   }
 
-  private @Nullable Comeback comeback(Observation answer) {
+  private @Nullable OutageEnd comeback(Observation answer) {
     if (lastAnswer == null || unusableSinceNanos == null) {
       return comeback;
     }
     long before =
         comeback != null
                 && comeback.isRecent(lastAnswer.atNanos())
-                && lastAnswer.atNanos() - comeback.beforeNanos() < Comeback.LONGEST.toNanos()
+                && lastAnswer.atNanos() - comeback.beforeNanos() < OutageEnd.LONGEST.toNanos()
             ? comeback.beforeNanos()
             : lastAnswer.atNanos();
-    return new Comeback(answer.atNanos(), before);
+    return new OutageEnd(answer.atNanos(), before);
   }
 
-  private @Nullable Rise rise(Observation observation, ServerState state) {
+  private @Nullable ObservedPromotion rise(Observation observation, ServerState state) {
     if (state.inRecovery()) {
       return null;
     }
@@ -280,11 +280,11 @@ public record NodeObservations(
         lastKnown().filter(known -> known.startedAt().equals(state.startedAt()));
     if (rise == null) {
       ServerState standby = before.filter(ServerState::inRecovery).orElse(null);
-      return new Rise(standby, standby != null, observation.atNanos(), false, false);
+      return new ObservedPromotion(standby, standby != null, observation.atNanos(), false, false);
     }
     return before.isPresent()
         ? rise
-        : new Rise(null, rise.wasStandby(), rise.sinceNanos(), rise.beside(), rise.apart());
+        : new ObservedPromotion(null, rise.wasStandby(), rise.sinceNanos(), rise.beside(), rise.apart());
   }
 
   private @Nullable Long rejected(Observation observation) {
@@ -299,9 +299,9 @@ public record NodeObservations(
     return rejectedNanos != null && rejectedNanos - nanos >= 0;
   }
 
-  private @Nullable Heard heard(Observation observation) {
-    return Heard.in(observation, lastAnswer)
-        .filter(heard -> !heardSince(heard.atNanos()))
+  private @Nullable LastWalMessage heard(Observation observation) {
+    return LastWalMessage.in(observation, lastAnswer)
+        .filter(lastWalMessage -> !receivedMessageSince(lastWalMessage.atNanos()))
         .orElse(lastHeard);
   }
 
@@ -338,8 +338,8 @@ public record NodeObservations(
   /**
    * Returns the highest position that it has reported on its timeline; 0/0 unless it is a standby.
    */
-  public Lsn held() {
-    return lastKnown().map(ServerState::recovery).map(Recovery::held).orElse(Lsn.ZERO);
+  public Lsn highestPosition() {
+    return lastKnown().map(ServerState::recovery).map(ReplayProgress::held).orElse(Lsn.ZERO);
   }
 
   /** Returns its {@code application_name}, or its inventory name if that is unknown. */
@@ -353,13 +353,13 @@ public record NodeObservations(
   }
 
   /** Returns a copy in which the node is known to stream from the given address. */
-  NodeObservations streams(HostPort from, long atNanos) {
+  NodeObservations withStreaming(HostPort from, long atNanos) {
     return new NodeObservations(
         node,
         latest,
         lastAnswer,
         unusableSinceNanos,
-        new Heard(atNanos, from),
+        new LastWalMessage(atNanos, from),
         atNanos,
         writes,
         history,
@@ -370,11 +370,11 @@ public record NodeObservations(
   }
 
   /** Returns a copy with the result of a test write. */
-  NodeObservations checked(@Nullable WriteCheck check) {
-    return with(writes.checked(check));
+  NodeObservations withWriteCheck(@Nullable WriteCheck check) {
+    return with(writes.withCheck(check));
   }
 
-  NodeObservations with(Writes changed) {
+  NodeObservations with(WriteStatus changed) {
     return new NodeObservations(
         node,
         latest,
@@ -391,7 +391,7 @@ public record NodeObservations(
   }
 
   /** Returns a copy with the given timeline history. */
-  NodeObservations told(TimelineHistory read) {
+  NodeObservations withHistory(TimelineHistory read) {
     return new NodeObservations(
         node,
         latest,
@@ -408,10 +408,10 @@ public record NodeObservations(
   }
 
   /** Returns its lineage as last observed; empty while its timeline history is unknown. */
-  public Optional<Lineage> lineage() {
+  public Optional<WalLineage> lineage() {
     return lastKnown()
         .filter(state -> history != null && history.timeline() == state.timeline())
-        .map(state -> new Lineage(Objects.requireNonNull(history), end(state)));
+        .map(state -> new WalLineage(Objects.requireNonNull(history), end(state)));
   }
 
   /**
@@ -419,8 +419,8 @@ public record NodeObservations(
    * PostgreSQL compares the replay position (xlogrecovery.c, {@code rescanLatestTimeLine}).
    */
   private static Lsn end(ServerState state) {
-    return state.inRecovery() && state.position().bytesAheadOf(state.replayed()) < Recovery.PAGE
-        ? Recovery.lastRecord(state.position(), state.replayed())
+    return state.inRecovery() && state.position().bytesAheadOf(state.replayed()) < ReplayProgress.PAGE
+        ? ReplayProgress.lastRecord(state.position(), state.replayed())
         : state.position();
   }
 }

@@ -30,14 +30,14 @@ public record Observation(
   }
 
   /** Converts a server time to this instance's clock, using the offset at this probe. */
-  Instant here(Instant moment) {
+  Instant toLocalClock(Instant moment) {
     return answer()
         .map(state -> moment.plus(Duration.between(state.serverClock(), at)))
         .orElse(moment);
   }
 
   /** Returns a copy with the given state. */
-  Observation answering(ServerState state) {
+  Observation withState(ServerState state) {
     return new Observation(node, observer, at, atNanos, new ProbeResult.Answered(state));
   }
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     still override it
  * @param synchronousStandbyNames the setting; empty for asynchronous replication
  * @param synchronousCommit {@code synchronous_commit} for a new session; {@link
- *     ServerSettings#UNREAD} if it cannot be read
+ *     ServerSettingsSql#UNREAD} if it cannot be read
  * @param replayPaused whether WAL replay is paused
  * @param hasUpstream false on a detached standby, whose {@code primary_conninfo} is empty; true if
  *     that cannot be read
@@ -57,7 +57,7 @@ public record ServerState(
     Instant startedAt,
     Duration roundTrip,
     @Nullable String receiverName,
-    @Nullable Recovery recovery,
+    @Nullable ReplayProgress recovery,
     @Nullable List<String> exempt,
     @Nullable Lsn waitsSince) {
 
@@ -69,7 +69,7 @@ public record ServerState(
   }
 
   /** Returns the senders of the synchronous standbys that are streaming. */
-  public List<Sender> confirming() {
+  public List<Sender> synchronousSenders() {
     return senders.stream()
         .filter(sender -> sender.synchronous() && sender.state().equals("streaming"))
         .toList();
@@ -79,7 +79,7 @@ public record ServerState(
   public boolean commitsLackStandbys() {
     return !inRecovery
         && WAITS.contains(synchronousCommit)
-        && confirming().size() < SynchronousSetting.of(synchronousStandbyNames).needed();
+        && synchronousSenders().size() < SynchronousSetting.of(synchronousStandbyNames).needed();
   }
 
   /**
@@ -102,7 +102,7 @@ public record ServerState(
         (receives && receiverName != null) || before.receiverName == null
             ? receiverName
             : before.receiverName,
-        recovery == null || !sameHistory ? recovery : recovery.having(held),
+        recovery == null || !sameHistory ? recovery : recovery.withEarlierPosition(held),
         exempt == null ? before.exempt : exempt,
         waitsSince(before));
   }
@@ -115,7 +115,7 @@ public record ServerState(
   private ServerState with(
       int known,
       @Nullable String name,
-      @Nullable Recovery recovered,
+      @Nullable ReplayProgress recovered,
       @Nullable List<String> whom,
       @Nullable Lsn since) {
     return new ServerState(
@@ -158,8 +158,8 @@ public record ServerState(
             || !synchronousStandbyNames.equals(before.synchronousStandbyNames)
             || !synchronousCommit.equals(before.synchronousCommit);
     boolean fenced =
-        ServerSettings.isFence(synchronousStandbyNames)
-            || (before != null && ServerSettings.isFence(before.synchronousStandbyNames));
+        ServerSettingsSql.isFence(synchronousStandbyNames)
+            || (before != null && ServerSettingsSql.isFence(before.synchronousStandbyNames));
     Lsn known = before == null ? null : before.waitsSince;
     Lsn since = changed && !fenced ? position : known;
     return since == null || areConfirmedUpTo(since) ? null : since;
@@ -167,7 +167,7 @@ public record ServerState(
 
   private boolean areConfirmedUpTo(Lsn end) {
     long holding =
-        confirming().stream().filter(sender -> sender.flushed().compareTo(end) >= 0).count();
+        synchronousSenders().stream().filter(sender -> sender.flushed().compareTo(end) >= 0).count();
     return holding >= SynchronousSetting.of(synchronousStandbyNames).needed();
   }
 

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.text.Amounts;
+import org.failoverdashboard.regions.api.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public record Simulation(
 
   /** {@code lag of 2 s on node orders-1 of orders}. */
   public String words() {
-    String size = fault == SimulatedFault.LAG ? " of " + Amounts.time(lag) : "";
+    String size = fault == SimulatedFault.LAG ? " of " + UnitFormat.time(lag) : "";
     return fault.word() + size + " on " + target.words();
   }
 

@@ -30,10 +30,10 @@ public interface NodeConnections {
    *
    * @param timeout applies to each response after connecting
    */
-  <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException;
+  <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /** Runs the work in another database of the node, on a connection opened for it alone. */
-  <T> T in(String database, Node node, Duration timeout, Work<T> work) throws SQLException;
+  <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /**
    * Opens an idle replication connection, which occupies a WAL sender. The caller closes it.
@@ -41,5 +41,5 @@ public interface NodeConnections {
    * @throws SQLException with SQLSTATE 53300 if no sender is free, or 42501 without the REPLICATION
    *     attribute
    */
-  Connection asReceiver(Node node) throws SQLException;
+  Connection openReplicationConnection(Node node) throws SQLException;
 }

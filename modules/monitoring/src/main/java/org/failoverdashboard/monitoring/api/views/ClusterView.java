@@ -3,7 +3,7 @@ package org.failoverdashboard.monitoring.api.views;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param successor the node that has replaced the published primary but is not yet recorded, or the
  *     only writable node of a paused cluster without a published primary; otherwise null
  * @param claimant a node that accepts writes alongside the published primary when it is unclear
- *     which is valid ({@link Succession#claimant}); otherwise null
+ *     which is valid ({@link SuccessorDetector#possibleSuccessor}); otherwise null
  */
 public record ClusterView(
     ClusterId id,

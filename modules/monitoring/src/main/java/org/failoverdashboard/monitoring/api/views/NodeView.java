@@ -48,7 +48,7 @@ public record NodeView(
   }
 
   /** Whether the node is unresponsive, which the state alone does not show during maintenance. */
-  public boolean silent() {
+  public boolean unresponsive() {
     return switch (state) {
       case UNREACHABLE, DOWN, STALE -> true;
       case MAINTENANCE -> roundTrip == null;

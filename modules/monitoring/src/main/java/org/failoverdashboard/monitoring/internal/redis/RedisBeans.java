@@ -11,13 +11,13 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
-import org.failoverdashboard.monitoring.api.sharing.Sights;
-import org.failoverdashboard.monitoring.api.sharing.Sights.SightChanged;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews.PeerViewChanged;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.internal.MonitoringTimers;
-import org.failoverdashboard.monitoring.internal.redis.Outbox.News;
+import org.failoverdashboard.monitoring.internal.redis.ViewWriteQueue.ViewChangeFilter;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.time.Time;
@@ -34,45 +34,45 @@ class RedisBeans {
       @ConfigProperty(name = "failover.redis.url", defaultValue = "redis://127.0.0.1:6379")
           String url,
       @ConfigProperty(name = "failover.redis.ca.file") Optional<String> authorities,
-      ClusterWatches watches,
+      MonitoringService watches,
       Time time) {
     return RedisLiveStore.at(url, authorities.map(Path::of), watches, threads, time);
   }
 
   @Produces
   @Singleton
-  SharedCounts counts(RedisLiveStore store, Time time) {
+  SharedCounters counts(RedisLiveStore store, Time time) {
     return store.counts(time);
   }
 
   /** A newer term from another instance only triggers an inventory refresh, never an action. */
   @Produces
   @Singleton
-  @Typed({HeardSights.class, Sights.class})
-  HeardSights sights(
-      ClusterWatches watches, Inventory inventory, Event<SightChanged> changed, Time time) {
-    return new HeardSights(
-        watches.observer(),
-        sight -> {
+  @Typed({PeerViewCache.class, PeerViews.class})
+  PeerViewCache sights(
+      MonitoringService watches, Inventory inventory, Event<PeerViewChanged> changed, Time time) {
+    return new PeerViewCache(
+        watches.instanceName(),
+        peerView -> {
           if (inventory
-              .cluster(sight.cluster())
-              .filter(it -> it.term() >= sight.term())
+              .cluster(peerView.cluster())
+              .filter(it -> it.term() >= peerView.term())
               .isEmpty()) {
             threads.newThread(inventory::refresh).start();
           }
-          changed.fire(new SightChanged(sight));
+          changed.fire(new PeerViewChanged(peerView));
         },
         time);
   }
 
-  static void changed(@Observes ClusterViewChanged changed, RedisLiveStore store, News news) {
-    if (news.in(changed.view())) {
+  static void changed(@Observes ClusterViewChanged changed, RedisLiveStore store, ViewChangeFilter viewChangeFilter) {
+    if (viewChangeFilter.hasChanged(changed.view())) {
       store.share(changed.view());
     }
   }
 
   /** The event fires only on a real change, so instances do not notify each other in a loop. */
   static void changed(@Observes InventoryChanged changed, RedisLiveStore store) {
-    store.tellOfEdit();
+    store.publishInventoryEdit();
   }
 }

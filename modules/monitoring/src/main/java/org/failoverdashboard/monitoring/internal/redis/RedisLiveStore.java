@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
@@ -45,10 +45,10 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private record Ping(boolean answered, long atNanos) {}
 
   private final RedissonClient redis;
-  private final ClusterWatches watches;
+  private final MonitoringService watches;
   private final ThreadFactory threads;
   private final Time time;
-  private final Outbox outbox = new Outbox();
+  private final ViewWriteQueue viewWriteQueue = new ViewWriteQueue();
   private final Thread writer;
   private final AtomicBoolean hearing = new AtomicBoolean();
   private volatile boolean connected;
@@ -56,7 +56,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private boolean failing;
   private @Nullable Ping lastPing;
 
-  RedisLiveStore(RedissonClient redis, ClusterWatches watches, ThreadFactory threads, Time time) {
+  RedisLiveStore(RedissonClient redis, MonitoringService watches, ThreadFactory threads, Time time) {
     this.redis = redis;
     this.watches = watches;
     this.threads = threads;
@@ -67,19 +67,19 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
 
   /** Creates a store for a URL in the form of {@code FAILOVER_REDIS_URL}. */
   public static RedisLiveStore at(
-      String url, ClusterWatches watches, ThreadFactory threads, Time time) {
-    return new RedisLiveStore(RedisClient.of(RedisUrl.parse(url)), watches, threads, time);
+      String url, MonitoringService watches, ThreadFactory threads, Time time) {
+    return new RedisLiveStore(RedisClientFactory.of(RedisUrl.parse(url)), watches, threads, time);
   }
 
   /** Creates a store that trusts the CAs in the given PEM file, if there is one. */
   static RedisLiveStore at(
       String url,
       Optional<Path> authorities,
-      ClusterWatches watches,
+      MonitoringService watches,
       ThreadFactory threads,
       Time time) {
     return new RedisLiveStore(
-        RedisClient.of(RedisUrl.parse(url), authorities), watches, threads, time);
+        RedisClientFactory.of(RedisUrl.parse(url), authorities), watches, threads, time);
   }
 
   public void start() {
@@ -91,7 +91,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
    * others' inventory edits. Call it periodically to retry; an established subscription survives
    * Redis outages.
    */
-  void hear(Consumer<String> listener, Runnable editedElsewhere) {
+  void ensureSubscribed(Consumer<String> listener, Runnable editedElsewhere) {
     if (hearing.compareAndSet(false, true)) {
       threads.newThread(() -> subscribe(listener, editedElsewhere)).start();
     }
@@ -100,14 +100,14 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private void subscribe(Consumer<String> listener, Runnable editedElsewhere) {
     try {
       redis
-          .getTopic(SharedState.CHANGES, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.CHANGES, StringCodec.INSTANCE)
           .addListener(String.class, (_, message) -> listener.accept(message));
       redis
-          .getTopic(SharedState.INVENTORY, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE)
           .addListener(
               String.class,
               (_, editor) -> {
-                if (!editor.equals(watches.observer())) {
+                if (!editor.equals(watches.instanceName())) {
                   threads.newThread(editedElsewhere).start();
                 }
               });
@@ -120,9 +120,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
 
   /** Queues the view for writing, replacing any unwritten view of the same cluster. */
   public void share(ClusterView view) {
-    if (!view.diagnosis().kind().lost()) {
-      outbox.put(view);
-    } else if (outbox.hold(view)) {
+    if (!view.diagnosis().kind().primaryLost()) {
+      viewWriteQueue.put(view);
+    } else if (viewWriteQueue.hold(view)) {
       threads.newThread(() -> releaseLater(view.id())).start();
     }
   }
@@ -133,25 +133,25 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
-    outbox.release(cluster);
+    viewWriteQueue.release(cluster);
   }
 
   /** Queues the view at low priority, so that it does not expire. */
   void renew(ClusterView view) {
-    outbox.renew(view);
+    viewWriteQueue.renew(view);
   }
 
   /** Returns shared counters that use the same connections. */
-  SharedCounts counts(Time clock) {
-    return new RedisCounts(redis, clock);
+  SharedCounters counts(Time clock) {
+    return new RedisCounters(redis, clock);
   }
 
   /** Notifies the other instances of an inventory edit, without blocking. */
-  void tellOfEdit() {
+  void publishInventoryEdit() {
     threads
         .newThread(() -> {
           try {
-            redis.getTopic(SharedState.INVENTORY, StringCodec.INSTANCE).publish(watches.observer());
+            redis.getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE).publish(watches.instanceName());
           } catch (RuntimeException unreachable) {
             LOG.log(
                 Level.DEBUG,
@@ -209,7 +209,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private void writeAll() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        write(outbox.take());
+        write(viewWriteQueue.take());
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -222,21 +222,21 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       return;
     }
     try {
-      SharedState.write(
+      RedisKeyLayout.write(
           redis,
-          SharedDocument.of(
-              watches.observer(), view, seen.observations(), time.nanoTime(), time.now()));
-      becomes(false, "");
+          SharedViewMessage.of(
+              watches.instanceName(), view, seen.observations(), time.nanoTime(), time.now()));
+      logAvailabilityChange(false, "");
     } catch (RuntimeException unreachable) {
       if (closed) {
         return;
       }
-      becomes(true, String.valueOf(unreachable.getMessage()));
+      logAvailabilityChange(true, String.valueOf(unreachable.getMessage()));
       time.sleep(PAUSE_AFTER_FAILURE);
     }
   }
 
-  private void becomes(boolean failingNow, String why) {
+  private void logAvailabilityChange(boolean failingNow, String why) {
     if (failingNow == failing) {
       return;
     }

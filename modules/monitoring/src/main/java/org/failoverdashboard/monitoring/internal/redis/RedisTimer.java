@@ -14,9 +14,9 @@ import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
 import jakarta.inject.Inject;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Turns;
+import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
 
 /**
  * Starts and stops Redis sharing with the application, and renews shared views before they expire.
@@ -29,26 +29,26 @@ public class RedisTimer {
   private static final int TURNS = 20;
 
   /** Each cluster's view is renewed three times per time to live. */
-  private static final long RENEW_EVERY_MS = SharedState.TIME_TO_LIVE.toMillis() / 3 / TURNS;
+  private static final long RENEW_EVERY_MS = RedisKeyLayout.TIME_TO_LIVE.toMillis() / 3 / TURNS;
 
   @Inject private RedisLiveStore store;
-  @Inject private LiveState live;
-  @Inject private HeardSights sights;
+  @Inject private LiveClusterViews live;
+  @Inject private PeerViewCache sights;
   @Inject private Inventory inventory;
   @Resource private TimerService timers;
-  private final Turns turns = new Turns(TURNS);
+  private final RoundRobinBatcher roundRobinBatcher = new RoundRobinBatcher(TURNS);
 
   @PostConstruct
   void start() {
     store.start();
-    store.hear(sights::heard, inventory::refresh);
+    store.ensureSubscribed(sights::heard, inventory::refresh);
     timers.createIntervalTimer(RENEW_EVERY_MS, RENEW_EVERY_MS, new TimerConfig(null, false));
   }
 
   @Timeout
   void renew() {
-    store.hear(sights::heard, inventory::refresh);
-    turns.next(live.clusters(), ClusterView::id).forEach(store::renew);
+    store.ensureSubscribed(sights::heard, inventory::refresh);
+    roundRobinBatcher.next(live.clusters(), ClusterView::id).forEach(store::renew);
   }
 
   @PreDestroy

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.domain.Overlay;
-import org.failoverdashboard.monitoring.domain.SimulationCheck;
-import org.failoverdashboard.monitoring.domain.SimulationCheck.Wanted;
-import org.failoverdashboard.monitoring.internal.simulation.LabLine.LabRefusedException;
+import org.failoverdashboard.monitoring.domain.SimulationOverlay;
+import org.failoverdashboard.monitoring.domain.SimulationValidator;
+import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
+import org.failoverdashboard.monitoring.internal.simulation.LabControlClient.LabRefusedException;
 import org.failoverdashboard.monitoring.internal.simulation.SimulationStore.End;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
@@ -29,17 +29,17 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Manages the running fault simulations. They are stored in the control database, which each
  * instance reads once per second. An instance removes the faults that it injected into its lab.
  */
-final class RunningSimulations implements Simulations {
+final class RunningSimulations implements FaultSimulationService {
   private static final System.Logger LOG = System.getLogger(RunningSimulations.class.getName());
 
-  private static final int MOST = 20;
+  private static final int MAX_RUNNING = 20;
 
   /**
    * A lab standby requests a keepalive after 5 s and disconnects after 10 s ({@code
@@ -53,22 +53,22 @@ final class RunningSimulations implements Simulations {
    * @param events receives the events to record
    * @param changed called when the set of running simulations changes
    */
-  record Surroundings(
+  record SimulationDependencies(
       ControlDatabase control,
       Inventory inventory,
       Consumer<DomainEvent> events,
       Runnable changed,
       String observer,
-      Ids ids,
+      IdGenerator ids,
       Time time) {}
 
   private final SimulationStore store;
-  private final LabNetwork lab;
-  private final Surroundings around;
+  private final LabFaultInjector lab;
+  private final SimulationDependencies around;
   private final ReentrantLock refreshing = new ReentrantLock();
   private volatile List<Simulation> running = List.of();
 
-  RunningSimulations(SimulationStore store, LabNetwork lab, Surroundings around) {
+  RunningSimulations(SimulationStore store, LabFaultInjector lab, SimulationDependencies around) {
     this.store = store;
     this.lab = lab;
     this.around = around;
@@ -80,9 +80,9 @@ final class RunningSimulations implements Simulations {
   }
 
   @Override
-  public ClusterView shown(ClusterView observed) {
+  public ClusterView applyTo(ClusterView observed) {
     List<Simulation> now = running;
-    return now.isEmpty() ? observed : Overlay.over(observed, now, around.time().now());
+    return now.isEmpty() ? observed : SimulationOverlay.apply(observed, now, around.time().now());
   }
 
   @Override
@@ -92,24 +92,24 @@ final class RunningSimulations implements Simulations {
 
   @Override
   public Simulation start(SimulationForm form, Actor by) {
-    Wanted wanted = SimulationCheck.read(form, around.inventory());
-    List<Place> places = lab.told(wanted.places());
-    if (wanted.lag().compareTo(MOST_REAL_LAG) > 0 && places.stream().anyMatch(Place::real)) {
+    ValidatedSimulation validatedSimulation = SimulationValidator.validate(form, around.inventory());
+    List<Place> places = lab.markLabPlaces(validatedSimulation.places());
+    if (validatedSimulation.lag().compareTo(MOST_REAL_LAG) > 0 && places.stream().anyMatch(Place::real)) {
       throw new InvalidInputException(
           "lag_ms",
           "must be at most %d ms in a lab, because more lag disconnects its standbys, was %d"
-              .formatted(MOST_REAL_LAG.toMillis(), wanted.lag().toMillis()));
+              .formatted(MOST_REAL_LAG.toMillis(), validatedSimulation.lag().toMillis()));
     }
     UUID id = around.ids().next();
     Simulation begun =
-        asking(() -> store.begin(id, wanted, places, by, MOST))
+        query(() -> store.begin(id, validatedSimulation, places, by, MAX_RUNNING))
             .orElseThrow(() ->
                 new InventoryConflictException(
-                    "", MOST + " simulations are already running. Stop one first."));
+                    "", MAX_RUNNING + " simulations are already running. Stop one first."));
     // Register the simulation first, so that its effects are attributed to it.
     refresh();
-    begin(begun, wanted.lasting());
-    tell(begun, "simulation.started", by, begun.words() + " is simulated; " + begun.manner());
+    begin(begun, validatedSimulation.lasting());
+    recordEvent(begun, "simulation.started", by, begun.words() + " is simulated; " + begun.manner());
     return begun;
   }
 
@@ -117,7 +117,7 @@ final class RunningSimulations implements Simulations {
     try {
       lab.begin(simulation, lasting);
     } catch (LabRefusedException refused) {
-      asking(() -> store.end(simulation.id(), End.FAILED));
+      query(() -> store.end(simulation.id(), End.FAILED));
       endInLab(simulation);
       refresh();
       throw new InventoryConflictException("target", String.valueOf(refused.getMessage()));
@@ -127,7 +127,7 @@ final class RunningSimulations implements Simulations {
   @Override
   public void stop(UUID id, Actor by) {
     Simulation ended =
-        asking(() -> store.end(id, End.STOPPED))
+        query(() -> store.end(id, End.STOPPED))
             .orElseThrow(
                 () -> new NotInInventoryException("Simulation " + id + " is not running."));
     ended(ended, by, "was stopped");
@@ -137,8 +137,8 @@ final class RunningSimulations implements Simulations {
   @Override
   public int stopAll(Actor by) {
     int count = 0;
-    for (Simulation simulation : asking(store::running)) {
-      if (asking(() -> store.end(simulation.id(), End.STOPPED)).isPresent()) {
+    for (Simulation simulation : query(store::running)) {
+      if (query(() -> store.end(simulation.id(), End.STOPPED)).isPresent()) {
         ended(simulation, by, "was stopped");
         count++;
       }
@@ -153,18 +153,18 @@ final class RunningSimulations implements Simulations {
     try {
       if (around.control().migrated()) {
         store.endOverdue().forEach(it -> ended(it, Actor.observer(around.observer()), "expired"));
-        takeOver(store.running());
+        replaceRunning(store.running());
       }
     } catch (SQLException notNow) {
       // An outage of the control database is reported elsewhere.
       LOG.log(DEBUG, "Cannot read the running simulations", notNow);
-      takeOver(running.stream().filter(it -> it.endsAt().isAfter(around.time().now())).toList());
+      replaceRunning(running.stream().filter(it -> it.endsAt().isAfter(around.time().now())).toList());
     } finally {
       refreshing.unlock();
     }
   }
 
-  private void takeOver(List<Simulation> now) {
+  private void replaceRunning(List<Simulation> now) {
     List<Simulation> before = running;
     if (now.equals(before)) {
       return;
@@ -178,7 +178,7 @@ final class RunningSimulations implements Simulations {
 
   private void ended(Simulation simulation, Actor by, String how) {
     endInLab(simulation);
-    tell(simulation, "simulation.ended", by, "the simulated " + simulation.words() + " " + how);
+    recordEvent(simulation, "simulation.ended", by, "the simulated " + simulation.words() + " " + how);
   }
 
   private void endInLab(Simulation simulation) {
@@ -192,7 +192,7 @@ final class RunningSimulations implements Simulations {
     }
   }
 
-  private void tell(Simulation simulation, String type, Actor by, String what) {
+  private void recordEvent(Simulation simulation, String type, Actor by, String what) {
     around
         .events()
         .accept(
@@ -217,7 +217,7 @@ final class RunningSimulations implements Simulations {
     T ask() throws SQLException;
   }
 
-  private <T> T asking(Question<T> question) {
+  private <T> T query(Question<T> question) {
     around.control().requireMigrated();
     try {
       return question.ask();

@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.monitoring.api.simulation.Simulations;
-import org.failoverdashboard.monitoring.api.simulation.Simulations.SimulationsChanged;
-import org.failoverdashboard.monitoring.internal.simulation.RunningSimulations.Surroundings;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService.SimulationsChanged;
+import org.failoverdashboard.monitoring.internal.simulation.RunningSimulations.SimulationDependencies;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.IdGenerator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** CDI producer for the fault simulation service. */
@@ -28,7 +28,7 @@ class SimulationBeans {
   /** {@code FAILOVER_LAB_CONTROL} is set only for an instance that a lab starts. */
   @Produces
   @Singleton
-  @Typed({RunningSimulations.class, Simulations.class})
+  @Typed({RunningSimulations.class, FaultSimulationService.class})
   RunningSimulations simulations(
       ControlDatabase control,
       Inventory inventory,
@@ -36,19 +36,19 @@ class SimulationBeans {
       @ConfigProperty(name = "failover.observer") String observer,
       Event<DomainEvent> events,
       Event<SimulationsChanged> changed,
-      Ids ids,
+      IdGenerator idGenerator,
       Time time) {
-    LabLine line = labControl.map(file -> new LabLine(Path.of(file))).orElse(null);
+    LabControlClient line = labControl.map(file -> new LabControlClient(Path.of(file))).orElse(null);
     return new RunningSimulations(
         new SimulationStore(database),
-        new LabNetwork(line, inventory, time),
-        new Surroundings(
+        new LabFaultInjector(line, inventory, time),
+        new SimulationDependencies(
             control,
             inventory,
             events::fire,
             () -> changed.fire(new SimulationsChanged()),
             observer,
-            ids,
+            idGenerator,
             time));
   }
 }

@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
-import org.failoverdashboard.monitoring.domain.SimulationCheck.Wanted;
+import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
@@ -70,19 +70,19 @@ final class SimulationStore {
 
   /** Records a new simulation; empty if the limit is reached. */
   Optional<Simulation> begin(
-      UUID id, Wanted wanted, List<Simulation.Place> places, Actor by, int most)
+      UUID id, ValidatedSimulation validatedSimulation, List<Simulation.Place> places, Actor by, int most)
       throws SQLException {
     return ask(
             INSERT,
             id,
-            wanted.fault().name(),
-            wanted.target().word(),
-            wanted.lag().toMillis(),
+            validatedSimulation.fault().name(),
+            validatedSimulation.target().word(),
+            validatedSimulation.lag().toMillis(),
             json(places),
-            wanted.reason(),
+            validatedSimulation.reason(),
             by.kind(),
             by.name(),
-            wanted.lasting().toMillis(),
+            validatedSimulation.lasting().toMillis(),
             most)
         .stream()
         .findFirst();

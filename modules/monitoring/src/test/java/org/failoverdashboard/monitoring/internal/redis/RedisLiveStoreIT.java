@@ -19,9 +19,9 @@ import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.monitoring.Scene;
+import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -43,8 +43,8 @@ class RedisLiveStoreIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
-  private final Scene scene = Scene.healthy("eu", "us");
-  private final WatchedScene watched = new WatchedScene(scene);
+  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
+  private final StubMonitoringService watched = new StubMonitoringService(observationScenario);
   private RedisServer redis;
   private RedissonClient client;
   private RedisLiveStore store;
@@ -54,10 +54,10 @@ class RedisLiveStoreIT {
     redis =
         new RedisServer(
             new RedisSettings(directory, PortAllocator.shared().next(), "s3cret", false), time);
-    client = RedisClient.of(RedisUrl.parse(redis.url()));
+    client = RedisClientFactory.of(RedisUrl.parse(redis.url()));
     store =
         new RedisLiveStore(
-            RedisClient.of(RedisUrl.parse(redis.url())),
+            RedisClientFactory.of(RedisUrl.parse(redis.url())),
             watched,
             Thread.ofVirtual().factory(),
             time);
@@ -74,7 +74,7 @@ class RedisLiveStoreIT {
   @Test
   void storesLatestViewWithFailuresAndTimeToLive() {
     redis.start();
-    scene.at(100).fails("us", FailureKind.REFUSED);
+    observationScenario.at(100).fails("us", FailureKind.REFUSED);
 
     store.share(watched.view());
     await(() -> stored() != null);
@@ -82,11 +82,11 @@ class RedisLiveStoreIT {
     assertThat(stored())
         .contains("\"observer\":\"scene\"", "\"kind\":\"REFUSED\"", "\"name\":\"orders\"");
     assertThat(client.getBucket(watched.key()).remainTimeToLive())
-        .isBetween(1L, SharedState.TIME_TO_LIVE.toMillis());
+        .isBetween(1L, RedisKeyLayout.TIME_TO_LIVE.toMillis());
     assertThat(
             client
                 .<String>getScoredSortedSet(
-                    SharedState.observersKey(scene.seen().cluster().id()), StringCodec.INSTANCE)
+                    RedisKeyLayout.observersKey(observationScenario.seen().cluster().id()), StringCodec.INSTANCE)
                 .readAll())
         .containsExactly("scene");
   }
@@ -96,7 +96,7 @@ class RedisLiveStoreIT {
     redis.start();
     LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
     client
-        .getTopic(SharedState.CHANGES, StringCodec.INSTANCE)
+        .getTopic(RedisKeyLayout.CHANGES, StringCodec.INSTANCE)
         .addListener(String.class, (_, message) -> heard.add(message));
 
     store.share(watched.view());
@@ -109,12 +109,12 @@ class RedisLiveStoreIT {
     redis.start();
     LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
     LinkedBlockingQueue<String> heardHere = new LinkedBlockingQueue<>();
-    RTopic edits = client.getTopic(SharedState.INVENTORY, StringCodec.INSTANCE);
+    RTopic edits = client.getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE);
     edits.addListener(String.class, (_, editor) -> heard.add(editor));
-    store.hear(_ -> {}, () -> heardHere.add("here"));
+    store.ensureSubscribed(_ -> {}, () -> heardHere.add("here"));
     await(() -> edits.countSubscribers() == 2);
 
-    store.tellOfEdit();
+    store.publishInventoryEdit();
     await(() -> heard.contains("scene"));
     edits.publish("another");
 
@@ -125,8 +125,8 @@ class RedisLiveStoreIT {
   @Test
   void countersAreSharedAndExpire() {
     redis.start();
-    SharedCounts here = store.counts(time);
-    SharedCounts there = new RedisCounts(client, time);
+    SharedCounters here = store.counts(time);
+    SharedCounters there = new RedisCounters(client, time);
     await(() -> here.add("once", Duration.ofMinutes(1)).isPresent());
 
     there.addAll(Map.of("jane", 3, "joan", 1), Duration.ofMinutes(1));
@@ -142,7 +142,7 @@ class RedisLiveStoreIT {
   @Test
   void usesDatabaseFromUrl() {
     redis.start();
-    RedissonClient second = RedisClient.of(RedisUrl.parse(redis.url() + "/2"));
+    RedissonClient second = RedisClientFactory.of(RedisUrl.parse(redis.url() + "/2"));
     try {
       second.<String>getBucket("here").set("written");
     } finally {
@@ -179,17 +179,17 @@ class RedisLiveStoreIT {
               time)) {
         sharing.start();
         await(sharing::available);
-        sharing.hear(heard::add, () -> {});
+        sharing.ensureSubscribed(heard::add, () -> {});
         await(() -> {
           sharing.share(watched.view());
           return !heard.isEmpty();
         });
-        sharing.tellOfEdit();
-        SharedCounts counts = sharing.counts(time);
+        sharing.publishInventoryEdit();
+        SharedCounters counts = sharing.counts(time);
         assertThat(counts.add("jane", Duration.ofMinutes(1))).hasValue(1);
         assertThat(counts.addAll(Map.of("jane", 2), Duration.ofMinutes(1)))
             .isEqualTo(Map.of("jane", 3L));
-        counts.forget("jane");
+        counts.reset("jane");
         assertThat(counts.add("jane", Duration.ofMinutes(1))).hasValue(1);
       }
     }
@@ -244,13 +244,13 @@ class RedisLiveStoreIT {
     try (RedisLiveStore asked = RedisLiveStore.at(redis.url(), watched, threads, clock)) {
       await(() -> {
         busy.set(false);
-        asked.hear(_ -> {}, () -> {});
+        asked.ensureSubscribed(_ -> {}, () -> {});
         busy.set(true);
         clock.pass(Duration.ofSeconds(2));
         return asked.available();
       });
 
-      assertThat(client.getTopic(SharedState.CHANGES).countSubscribers()).isOne();
+      assertThat(client.getTopic(RedisKeyLayout.CHANGES).countSubscribers()).isOne();
     }
   }
 

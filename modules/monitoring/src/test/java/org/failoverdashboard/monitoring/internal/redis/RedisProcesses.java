@@ -71,7 +71,7 @@ final class RedisProcesses implements AutoCloseable {
     all.await(() ->
         all.sentinels.stream()
             .allMatch(it -> {
-              String said = new RedisLine(it.port(), "").run("INFO sentinel");
+              String said = new InlineRedisClient(it.port(), "").run("INFO sentinel");
               return said.contains("slaves=1,sentinels=3");
             }));
     return all;
@@ -219,7 +219,7 @@ final class RedisProcesses implements AutoCloseable {
   }
 
   private String tell(int port, String command) {
-    return new RedisLine(port, PASSWORD).run(command);
+    return new InlineRedisClient(port, PASSWORD).run(command);
   }
 
   private String hosts(List<RedisServer> all) {

@@ -65,7 +65,7 @@ class RedisTlsIT {
   @Test
   void reportsMissingCaFile() {
     assertThatThrownBy(() ->
-            RedisClient.of(
+            RedisClientFactory.of(
                 RedisUrl.parse("rediss://localhost"), Optional.of(Path.of("/nowhere/ca.pem"))))
         .hasMessageContaining("FAILOVER_REDIS_CA_FILE /nowhere/ca.pem cannot be read");
   }
@@ -75,7 +75,7 @@ class RedisTlsIT {
   }
 
   private static String written(String url, CertificateAuthority trusted) {
-    RedissonClient client = RedisClient.of(RedisUrl.parse(url), Optional.of(trusted.file()));
+    RedissonClient client = RedisClientFactory.of(RedisUrl.parse(url), Optional.of(trusted.file()));
     try {
       client.<String>getBucket("tls").set("written");
       return client.<String>getBucket("tls").get();

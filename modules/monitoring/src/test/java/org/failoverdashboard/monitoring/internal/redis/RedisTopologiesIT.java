@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.monitoring.Scene;
+import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.internal.redis.RedisProcesses.Names;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -29,7 +29,7 @@ class RedisTopologiesIT {
 
   @TempDir private Path directory;
   private final Time time = new SystemTime();
-  private final WatchedScene watched = new WatchedScene(Scene.healthy("eu", "us"));
+  private final StubMonitoringService watched = new StubMonitoringService(ObservationScenario.healthy("eu", "us"));
 
   @Test
   void sentinelSharingSurvivesMasterFailure() {
@@ -73,12 +73,12 @@ class RedisTopologiesIT {
   }
 
   private void sharesAndGoesOn(String url, Optional<Path> authorities, Runnable kill) {
-    RedissonClient reader = RedisClient.of(RedisUrl.parse(url), authorities);
+    RedissonClient reader = RedisClientFactory.of(RedisUrl.parse(url), authorities);
     AtomicInteger heard = new AtomicInteger();
     try (RedisLiveStore store =
         RedisLiveStore.at(url, authorities, watched, Thread.ofVirtual().factory(), time)) {
       store.start();
-      store.hear(_ -> heard.incrementAndGet(), () -> {});
+      store.ensureSubscribed(_ -> heard.incrementAndGet(), () -> {});
       sharedAndHeard(store, reader, heard);
 
       kill.run();

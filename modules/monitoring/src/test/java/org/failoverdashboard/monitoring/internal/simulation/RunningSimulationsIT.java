@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.monitoring.Scene;
+import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -128,11 +128,11 @@ class RunningSimulationsIT {
   }
 
   private RunningSimulations observer(String name) {
-    FixedInventory inventory = new FixedInventory(Scene.cluster("n1", "n2"));
+    FixedInventory inventory = new FixedInventory(ObservationScenario.cluster("n1", "n2"));
     return new RunningSimulations(
         new SimulationStore(control.dataSource()),
-        new LabNetwork(null, inventory, time),
-        new RunningSimulations.Surroundings(
+        new LabFaultInjector(null, inventory, time),
+        new RunningSimulations.SimulationDependencies(
             new ReadyDatabase(),
             inventory,
             events::add,

@@ -73,7 +73,7 @@ public sealed interface InventoryEdit {
    *     that the document contains
    * @param beside additional document sections, or null
    */
-  record Import(InventoryForm form, boolean prune, @Nullable DeclaredBeside beside)
+  record Import(InventoryForm form, boolean prune, @Nullable ImportSection beside)
       implements InventoryEdit {
     /** Creates an import without additional sections. */
     public Import(InventoryForm form, boolean prune) {
@@ -82,7 +82,7 @@ public sealed interface InventoryEdit {
   }
 
   /** An additional section of an imported document, written atomically with the inventory. */
-  interface DeclaredBeside {
+  interface ImportSection {
     /**
      * Validates the section and returns its changes without writing them.
      *

@@ -23,9 +23,9 @@ public interface InventoryEditor {
   /** Exports the whole inventory without passwords. */
   InventoryForm export();
 
-  List<Stored<RegionForm>> regions();
+  List<VersionedForm<RegionForm>> regions();
 
-  List<Stored<ClusterForm>> clusters();
+  List<VersionedForm<ClusterForm>> clusters();
 
   /**
    * Applies an edit and records its events atomically.
@@ -42,5 +42,5 @@ public interface InventoryEditor {
    * Fired before a cluster is paused or resumed. A listener's exception cancels the change and is
    * reported to the user. For an expired pause, it is fired after the change.
    */
-  record PauseOrdered(Cluster cluster, boolean paused) {}
+  record PauseRequested(Cluster cluster, boolean paused) {}
 }

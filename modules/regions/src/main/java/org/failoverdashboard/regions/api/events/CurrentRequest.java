@@ -10,13 +10,13 @@ public final class CurrentRequest {
   private CurrentRequest() {}
 
   /** Runs a request handler with the given request id in scope. */
-  public static <X extends Throwable> void answer(
+  public static <X extends Throwable> void runWithId(
       UUID id, ScopedValue.CallableOp<@Nullable Void, X> answer) throws X {
     ScopedValue.where(ID, id).call(answer);
   }
 
   /** Adds the current request id, if there is one, to an event. */
-  public static DomainEvent mark(DomainEvent event) {
-    return ID.isBound() ? event.in(ID.get()) : event;
+  public static DomainEvent correlate(DomainEvent event) {
+    return ID.isBound() ? event.withRequest(ID.get()) : event;
   }
 }

@@ -57,7 +57,7 @@ public record DomainEvent(
   }
 
   /** Returns this event with a request id, unless it is already correlated. */
-  public DomainEvent in(@Nullable UUID thatRequest) {
+  public DomainEvent withRequest(@Nullable UUID thatRequest) {
     return correlation() == null
         ? new DomainEvent(id, stream, type, at, actor, incident, reason, payload, thatRequest)
         : this;
@@ -65,7 +65,7 @@ public record DomainEvent(
 
   /** Returns the id of the related operation, incident or request, or null. */
   public @Nullable UUID correlation() {
-    UUID order = order();
+    UUID order = operationId();
     if (order != null) {
       return order;
     }
@@ -77,11 +77,11 @@ public record DomainEvent(
    * event.
    */
   public @Nullable UUID cause() {
-    UUID cause = order() == null ? incident : order();
+    UUID cause = operationId() == null ? incident : operationId();
     return id.equals(cause) ? null : cause;
   }
 
-  private @Nullable UUID order() {
+  private @Nullable UUID operationId() {
     boolean ordered = type.startsWith("operation.") || type.equals("incident.ordered");
     return ordered && payload.get("operation") instanceof String operation
         ? UUID.fromString(operation)

@@ -28,7 +28,7 @@ public record Cluster(
     long term,
     @Nullable NodeId primary,
     boolean paused,
-    @Nullable HandsOff pausedBy,
+    @Nullable Suspension pausedBy,
     List<String> tags,
     long version) {
 
@@ -58,7 +58,7 @@ public record Cluster(
   }
 
   /** Returns a copy with another term and primary. */
-  public Cluster in(long other, @Nullable NodeId leader) {
+  public Cluster withTerm(long other, @Nullable NodeId leader) {
     return new Cluster(id, name, policy, nodes, other, leader, paused, pausedBy, tags, version);
   }
 
@@ -71,15 +71,15 @@ public record Cluster(
   }
 
   /** Returns a copy with these additional nodes in maintenance. */
-  public Cluster maintaining(Set<NodeId> more) {
+  public Cluster withNodesInMaintenance(Set<NodeId> more) {
     return with(
         nodes.stream()
-            .map(node -> more.contains(node.id()) ? node.maintained(true) : node)
+            .map(node -> more.contains(node.id()) ? node.withMaintenance(true) : node)
             .toList());
   }
 
   /** Returns a copy in which exactly these regions are closed to promotion. */
-  public Cluster closing(Set<String> regions) {
+  public Cluster withClosedRegions(Set<String> regions) {
     if (nodes.stream().noneMatch(node -> changes(node, regions))) {
       return this;
     }
@@ -99,16 +99,16 @@ public record Cluster(
   }
 
   /** Nodes in regions that the policy prefers to the primary's, the most preferred first. */
-  public List<Node> nearerHome() {
-    int here = Optional.ofNullable(primary).flatMap(this::node).map(this::place).orElse(0);
+  public List<Node> failbackCandidates() {
+    int here = Optional.ofNullable(primary).flatMap(this::node).map(this::regionRank).orElse(0);
     return nodes.stream()
-        .filter(node -> place(node) < here)
+        .filter(node -> regionRank(node) < here)
         .filter(node -> node.promotion() == Promotion.ALLOWED && !node.maintenance())
-        .sorted(Comparator.comparingInt(this::place))
+        .sorted(Comparator.comparingInt(this::regionRank))
         .toList();
   }
 
-  private int place(Node node) {
+  private int regionRank(Node node) {
     int place = policy.regionOrder().indexOf(node.region());
     return place < 0 ? Integer.MAX_VALUE : place;
   }

@@ -24,7 +24,7 @@ public record Node(
     Promotion promotion,
     int priority,
     boolean maintenance,
-    @Nullable HandsOff maintainedBy) {
+    @Nullable Suspension maintainedBy) {
 
   /** Creates a node without maintenance details. */
   public Node(
@@ -45,8 +45,8 @@ public record Node(
   }
 
   /** Returns a copy in or out of maintenance. Existing details are kept while in maintenance. */
-  public Node maintained(boolean is) {
-    HandsOff by = is ? maintainedBy : null;
+  public Node withMaintenance(boolean is) {
+    Suspension by = is ? maintainedBy : null;
     return new Node(id, name, region, address, replicationAddress, promotion, priority, is, by);
   }
 }

@@ -66,7 +66,7 @@ public record PatroniApi(
   }
 
   /** Returns a copy with the hosts and password from a {@link #secret} value. */
-  public PatroniApi opened(String secret) {
+  public PatroniApi withSecret(String secret) {
     int end = secret.indexOf('\n');
     List<String> hosts = List.of(secret.substring(0, end).split(" "));
     return new PatroniApi(tls, port, user, secret.substring(end + 1), hosts);
@@ -78,7 +78,7 @@ public record PatroniApi(
   }
 
   /** Returns the address without the password. */
-  public String shown() {
+  public String displayAddress() {
     return at((user == null ? "" : user + "@") + HOST);
   }
 
@@ -95,7 +95,7 @@ public record PatroniApi(
    * Whether the host is valid in a URL. {@link URI} rejects names that contain an underscore or end
    * in a numeric label.
    */
-  public boolean reaches(String host) {
+  public boolean isValidHost(String host) {
     return of(host, "").getHost() != null;
   }
 
@@ -105,6 +105,6 @@ public record PatroniApi(
 
   @Override
   public String toString() {
-    return shown();
+    return displayAddress();
   }
 }

@@ -34,7 +34,7 @@ import java.util.List;
  * @param keepMinutesDays the same for per-minute aggregates
  * @param keepHoursDays the same for hourly aggregates
  * @param home when to fail back to the preferred region: {@code never}, {@code ask}, or a {@link
- *     DailyHours} window
+ *     DailyWindow} window
  * @param profile supplies the defaults of {@code silenceLimit}, {@code shutdownGrace} and {@code
  *     dataLossDelay}
  * @param shutdownGrace how long to wait for the primary to return after an orderly shutdown
@@ -52,8 +52,8 @@ public record Policy(
     List<String> regionOrder,
     Duration writeProbeInterval,
     Duration writeStallLimit,
-    Response onWritesStalled,
-    Response onSilenceWithoutQuorum,
+    FailureResponse onWritesStalled,
+    FailureResponse onSilenceWithoutQuorum,
     boolean drillsAllowed,
     long slotLimitBytes,
     boolean approvalRequired,

@@ -76,11 +76,11 @@ public enum PolicyField {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  public long least() {
+  public long minimum() {
     return least;
   }
 
-  public long most() {
+  public long maximum() {
     return most;
   }
 
@@ -101,7 +101,7 @@ public enum PolicyField {
   private Object of(Policy policy) {
     return switch (component(policy, ordinal())) {
       case Duration duration -> duration.toMillis();
-      case Response response -> response.word();
+      case FailureResponse response -> response.word();
       case TimingProfile profile -> profile.word();
       case Object same -> same;
       case null -> throw new IllegalStateException(this + " has no value");
@@ -151,7 +151,7 @@ public enum PolicyField {
     if (type == TimingProfile.class && declared instanceof String word) {
       return TimingProfile.of(word);
     }
-    return type == Response.class && declared instanceof String word ? Response.of(word) : declared;
+    return type == FailureResponse.class && declared instanceof String word ? FailureResponse.of(word) : declared;
   }
 
   private static @Nullable Object component(Policy policy, int position) {

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.domain.PolicyCheck;
+import org.failoverdashboard.regions.domain.PolicyValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Policy} as written in documents and API requests. A null field takes its default.
- * Durations are milliseconds; a {@link Response} is {@code alert} or {@code fail_over}.
+ * Durations are milliseconds; a {@link FailureResponse} is {@code alert} or {@code fail_over}.
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record PolicyForm(
@@ -53,7 +53,7 @@ public record PolicyForm(
   }
 
   /** Returns a form with the fastest profile, a loss limit, a cool-down and a warm-up. */
-  public static PolicyForm losing(
+  public static PolicyForm fastest(
       @Nullable Long maxLossBytes, @Nullable Long coolDownMs, @Nullable Long warmUpMs) {
     return EMPTY
         .with(PolicyField.PROFILE, TimingProfile.FASTEST.word())
@@ -76,6 +76,6 @@ public record PolicyForm(
    * @throws InvalidInputException listing every invalid field
    */
   public Policy over(Policy otherwise) {
-    return PolicyCheck.changed(otherwise, this);
+    return PolicyValidator.changed(otherwise, this);
   }
 }

@@ -97,7 +97,7 @@ public final class ConnectionString {
    * explicit empty value prevents that (fe-connect.c, {@code parseServiceFile} and {@code
    * pqConnectOptions2}).
    */
-  public ConnectionString to(HostPort primary) {
+  public ConnectionString withPrimary(HostPort primary) {
     Map<String, String> changed = new LinkedHashMap<>(values);
     changed.remove(HOST_ADDRESS);
     changed.put(HOST, primary.host());
@@ -112,18 +112,18 @@ public final class ConnectionString {
     return new ConnectionString(changed);
   }
 
-  /** Applies {@link #to} unless the text already includes the primary or cannot be parsed. */
-  public static String leading(String text, HostPort primary) {
+  /** Applies {@link #withPrimary} unless the text already includes the primary or cannot be parsed. */
+  public static String pointingTo(String text, HostPort primary) {
     try {
       ConnectionString read = parse(text);
-      return read.addresses().contains(primary) ? text : read.to(primary).format();
+      return read.addresses().contains(primary) ? text : read.withPrimary(primary).format();
     } catch (IllegalArgumentException unreadable) {
       return text;
     }
   }
 
   /** Returns a copy with the given {@code application_name}. */
-  public ConnectionString as(String applicationName) {
+  public ConnectionString withApplicationName(String applicationName) {
     Map<String, String> changed = new LinkedHashMap<>(values);
     changed.put("application_name", applicationName);
     return new ConnectionString(changed);

@@ -23,14 +23,14 @@ public final class Sql {
 
   /** Maps a row to a value. */
   @FunctionalInterface
-  public interface Reading<T> {
+  public interface RowMapper<T> {
     T from(ResultSet row) throws SQLException;
   }
 
   /** Consumes a row. */
   @FunctionalInterface
-  public interface Taker {
-    void take(ResultSet row) throws SQLException;
+  public interface RowConsumer {
+    void accept(ResultSet row) throws SQLException;
   }
 
   /** Executes statements without parameters, in order. */
@@ -74,55 +74,55 @@ public final class Sql {
   }
 
   public static void each(
-      Connection connection, String sql, Taker taker, @Nullable Object... parameters)
+      Connection connection, String sql, RowConsumer rowConsumer, @Nullable Object... parameters)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, parameters);
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
-          taker.take(row);
+          rowConsumer.accept(row);
         }
       }
     }
   }
 
   public static void each(
-      DataSource source, String sql, Taker taker, @Nullable Object... parameters)
+      DataSource source, String sql, RowConsumer rowConsumer, @Nullable Object... parameters)
       throws SQLException {
     try (Connection connection = source.getConnection()) {
-      each(connection, sql, taker, parameters);
+      each(connection, sql, rowConsumer, parameters);
     }
   }
 
   public static <T> List<T> list(
-      Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
+      Connection connection, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
     List<T> all = new ArrayList<>();
-    each(connection, sql, row -> all.add(reading.from(row)), parameters);
+    each(connection, sql, row -> all.add(rowMapper.from(row)), parameters);
     return all;
   }
 
   public static <T> List<T> list(
-      DataSource source, String sql, Reading<T> reading, @Nullable Object... parameters)
+      DataSource source, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return list(connection, sql, reading, parameters);
+      return list(connection, sql, rowMapper, parameters);
     }
   }
 
   /** The first row; null when there is none. */
   public static <T> @Nullable T first(
-      Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
+      Connection connection, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
-    List<T> all = list(connection, sql, reading, parameters);
+    List<T> all = list(connection, sql, rowMapper, parameters);
     return all.isEmpty() ? null : all.getFirst();
   }
 
   /** Returns the first row of a query that must return one. */
   public static <T> T one(
-      Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
+      Connection connection, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
-    List<T> all = list(connection, sql, reading, parameters);
+    List<T> all = list(connection, sql, rowMapper, parameters);
     if (all.isEmpty()) {
       throw new SQLException("The query returned no rows: " + sql);
     }
@@ -130,10 +130,10 @@ public final class Sql {
   }
 
   public static <T> T one(
-      DataSource source, String sql, Reading<T> reading, @Nullable Object... parameters)
+      DataSource source, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return one(connection, sql, reading, parameters);
+      return one(connection, sql, rowMapper, parameters);
     }
   }
 
@@ -153,7 +153,7 @@ public final class Sql {
   }
 
   /** Returns the first line of the error. Later lines can contain values. */
-  public static String why(SQLException failure) {
+  public static String errorSummary(SQLException failure) {
     return String.valueOf(withoutRows(failure).getMessage()).lines().findFirst().orElse("");
   }
 

@@ -13,8 +13,8 @@ public final class SecretTools {
    * @param anew the number of re-encrypted secrets by kind
    * @param left the owner and kind of each secret that neither key decrypts
    */
-  public record Resealed(Map<String, Integer> anew, List<String> left) {
-    public Resealed {
+  public record KeyRotationResult(Map<String, Integer> anew, List<String> left) {
+    public KeyRotationResult {
       left = List.copyOf(left);
     }
   }
@@ -27,8 +27,8 @@ public final class SecretTools {
    * @param previous an additional decryption key, or null
    * @throws MissingSecretException if a key is invalid
    */
-  public static Sealer sealer(String key, @Nullable String previous) {
-    return SecretKeyRotation.sealer(key, previous);
+  public static SecretCipher cipher(String key, @Nullable String previous) {
+    return SecretKeyRotation.cipher(key, previous);
   }
 
   /**
@@ -41,7 +41,7 @@ public final class SecretTools {
    * @throws MissingSecretException if a key is invalid, or a secret cannot be decrypted or skipped
    * @throws SQLException also after waiting 3 s for a lock
    */
-  public static Resealed reseal(DataSource control, String key, String previous, boolean leaving)
+  public static KeyRotationResult reencrypt(DataSource control, String key, String previous, boolean leaving)
       throws SQLException {
     return SecretKeyRotation.run(control, key, previous, leaving);
   }

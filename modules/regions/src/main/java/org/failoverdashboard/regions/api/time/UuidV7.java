@@ -4,7 +4,7 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /** Generates UUIDv7 values (RFC 9562, section 5.7): 48 bits of milliseconds, then random bits. */
-public final class UuidV7 implements Ids {
+public final class UuidV7 implements IdGenerator {
   private final Time time;
   private final RandomGenerator random;
 

@@ -13,27 +13,27 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
 import org.failoverdashboard.regions.domain.PasswordReference;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves node and Patroni passwords from ciphertext, environment variables or files. */
 @Dependent
 public final class NodePasswords {
-  private final Sealer sealer;
+  private final SecretCipher secretCipher;
   private final Function<String, @Nullable String> environment;
   private final SecretFiles files;
 
   @Inject
   public NodePasswords(
-      Sealer sealer,
+      SecretCipher secretCipher,
       @ConfigProperty(name = "failover.secrets.directory") Optional<String> directory) {
-    this(sealer, System::getenv, new SecretFiles(directory.map(Path::of)));
+    this(secretCipher, System::getenv, new SecretFiles(directory.map(Path::of)));
   }
 
   public NodePasswords(
-      Sealer sealer, Function<String, @Nullable String> environment, SecretFiles files) {
-    this.sealer = sealer;
+      SecretCipher secretCipher, Function<String, @Nullable String> environment, SecretFiles files) {
+    this.secretCipher = secretCipher;
     this.environment = environment;
     this.files = files;
   }
@@ -41,11 +41,11 @@ public final class NodePasswords {
   /**
    * @throws MissingSecretException if the password cannot be resolved
    */
-  public String of(NodeId node, StoredAccess access) {
+  public String of(NodeId node, StoredNodeCredentials access) {
     if (access.encrypted() != null) {
-      return sealer.open(node.value(), access.encrypted());
+      return secretCipher.decrypt(node.value(), access.encrypted());
     }
-    return behind(access.reference());
+    return resolve(access.reference());
   }
 
   /**
@@ -57,18 +57,18 @@ public final class NodePasswords {
     byte[] secret = patroni.secret();
     return secret == null
         ? patroni.api()
-        : patroni.api().opened(sealer.open(cluster.value(), secret));
+        : patroni.api().withSecret(secretCipher.decrypt(cluster.value(), secret));
   }
 
   /** Whether the stored password equals this one; false if it cannot be decrypted. */
-  public boolean isStored(NodeId node, StoredAccess access, String password) {
+  public boolean isStored(NodeId node, StoredNodeCredentials access, String password) {
     return isStored(node.value(), access.encrypted(), password);
   }
 
   /** Whether the ciphertext decrypts to this password. */
   public boolean isStored(UUID context, byte @Nullable [] sealed, @Nullable String password) {
     try {
-      return sealed != null && sealer.open(context, sealed).equals(password);
+      return sealed != null && secretCipher.decrypt(context, sealed).equals(password);
     } catch (MissingSecretException doesNotOpen) {
       return false;
     }
@@ -77,7 +77,7 @@ public final class NodePasswords {
   /**
    * @throws MissingSecretException if the reference cannot be resolved
    */
-  public String behind(@Nullable String reference) {
+  public String resolve(@Nullable String reference) {
     PasswordReference parsed =
         PasswordReference.parse(reference)
             .orElseThrow(() -> new MissingSecretException("the password reference is invalid"));

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.Sealer;
-import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +29,13 @@ public final class SecretKeyRotation {
   static final String PREVIOUS = "FAILOVER_SECRET_KEY_PREVIOUS";
 
   /**
-   * A column that {@link SecretKeys} encrypts.
+   * A column that {@link RotatingSecretCipher} encrypts.
    *
    * @param what a readable description
    * @param context the id column that the secret is bound to
    * @param owner an SQL expression for the owner's display name
    */
-  private record Sealed(String what, String table, String context, String column, String owner) {}
+  private record EncryptedColumn(String what, String table, String context, String column, String owner) {}
 
   /** Qualifies a node name with its cluster, or falls back to the id of a deleted node. */
   private static final String NODE =
@@ -50,58 +50,58 @@ public final class SecretKeyRotation {
   /** The maximum number of secrets listed in an error. A wrong key affects all of them. */
   private static final int NAMED = 5;
 
-  private static final List<Sealed> ALL =
+  private static final List<EncryptedColumn> ALL =
       List.of(
-          new Sealed(
+          new EncryptedColumn(
               "node passwords", "node", "id", "password_encrypted", NODE.formatted("node.id")),
-          new Sealed("Patroni passwords", "cluster", "id", "patroni_password", "name"),
-          new Sealed(
+          new EncryptedColumn("Patroni passwords", "cluster", "id", "patroni_password", "name"),
+          new EncryptedColumn(
               "connection strings of detached standbys",
               "failover_step",
               "node_id",
               "upstream",
               OF_NODE),
-          new Sealed("standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
-          new Sealed("token signing keys", "signing_key", "id", "sealed_pair", "id"),
-          new Sealed(
+          new EncryptedColumn("standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
+          new EncryptedColumn("token signing keys", "signing_key", "id", "sealed_pair", "id"),
+          new EncryptedColumn(
               "identity provider tokens",
               "provider_session",
               "session",
               "sealed_id_token",
               "session"),
-          new Sealed(
+          new EncryptedColumn(
               "notification channel addresses", "alert_channel", "id", "sealed_target", "name"));
 
-  private final SecretBox now;
-  private final SecretBox before;
+  private final AesGcmCipher now;
+  private final AesGcmCipher before;
   private final boolean leaving;
   private final Set<String> left = new LinkedHashSet<>();
 
-  private SecretKeyRotation(SecretBox now, SecretBox before, boolean leaving) {
+  private SecretKeyRotation(AesGcmCipher now, AesGcmCipher before, boolean leaving) {
     this.now = now;
     this.before = before;
     this.leaving = leaving;
   }
 
   /** Creates a cipher that encrypts with the first key and decrypts with either. */
-  public static Sealer sealer(String key, @Nullable String previous) {
-    return new SecretKeys(Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
+  public static SecretCipher cipher(String key, @Nullable String previous) {
+    return new RotatingSecretCipher(Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }
 
   /**
    * @param leaving whether to skip secrets that neither key decrypts
    */
-  public static Resealed run(DataSource control, String key, String previous, boolean leaving)
+  public static KeyRotationResult run(DataSource control, String key, String previous, boolean leaving)
       throws SQLException {
     SecureRandom random = new SecureRandom();
-    SecretBox before = SecretBox.of(previous, PREVIOUS, random);
-    SecretKeyRotation rotation = new SecretKeyRotation(SecretBox.of(key, random), before, leaving);
+    AesGcmCipher before = AesGcmCipher.of(previous, PREVIOUS, random);
+    SecretKeyRotation rotation = new SecretKeyRotation(AesGcmCipher.of(key, random), before, leaving);
     try (Connection connection = control.getConnection()) {
       connection.setAutoCommit(false);
       try {
         Map<String, Integer> done = rotation.all(connection);
         connection.commit();
-        return new Resealed(done, List.copyOf(rotation.left));
+        return new KeyRotationResult(done, List.copyOf(rotation.left));
       } catch (SQLException | RuntimeException failure) {
         connection.rollback();
         throw failure;
@@ -113,14 +113,14 @@ public final class SecretKeyRotation {
     try (Statement statement = connection.createStatement()) {
       // Writers queue behind a pending lock request (PostgreSQL manual, Explicit Locking).
       statement.execute("set local lock_timeout = '3s'");
-      for (Sealed sealed : ALL) {
+      for (EncryptedColumn encryptedColumn : ALL) {
         // Allows reads but blocks writes, which might use the old key.
-        statement.execute("lock table " + sealed.table() + " in share row exclusive mode");
+        statement.execute("lock table " + encryptedColumn.table() + " in share row exclusive mode");
       }
     }
     Map<String, Integer> done = new LinkedHashMap<>();
-    for (Sealed sealed : ALL) {
-      done.put(sealed.what(), each(connection, sealed));
+    for (EncryptedColumn encryptedColumn : ALL) {
+      done.put(encryptedColumn.what(), each(connection, encryptedColumn));
     }
     if (!leaving && !left.isEmpty()) {
       throw unreadable();
@@ -129,12 +129,12 @@ public final class SecretKeyRotation {
   }
 
   /** Identifies rows by ctid, which is stable while the table is locked. */
-  private int each(Connection connection, Sealed sealed) throws SQLException {
+  private int each(Connection connection, EncryptedColumn encryptedColumn) throws SQLException {
     String select =
         "select ctid::text, %s, %s, %s from %s where %2$s is not null order by 4"
-            .formatted(sealed.context(), sealed.column(), sealed.owner(), sealed.table());
+            .formatted(encryptedColumn.context(), encryptedColumn.column(), encryptedColumn.owner(), encryptedColumn.table());
     String update =
-        "update %s set %s = ? where ctid = ?::tid".formatted(sealed.table(), sealed.column());
+        "update %s set %s = ? where ctid = ?::tid".formatted(encryptedColumn.table(), encryptedColumn.column());
     try (PreparedStatement reading = connection.prepareStatement(select);
         PreparedStatement writing = connection.prepareStatement(update);
         ResultSet row = reading.executeQuery()) {
@@ -142,14 +142,14 @@ public final class SecretKeyRotation {
       while (row.next()) {
         UUID context = row.getObject(2, UUID.class);
         byte[] stored = row.getBytes(3);
-        if (opens(now, context, stored)) {
+        if (decrypts(now, context, stored)) {
           continue;
         }
-        if (!opens(before, context, stored)) {
-          left.add(row.getString(4) + " (" + sealed.what() + ")");
+        if (!decrypts(before, context, stored)) {
+          left.add(row.getString(4) + " (" + encryptedColumn.what() + ")");
           continue;
         }
-        writing.setBytes(1, now.seal(context, before.open(context, stored)));
+        writing.setBytes(1, now.encrypt(context, before.decrypt(context, stored)));
         writing.setString(2, row.getString(1));
         writing.addBatch();
         changed++;
@@ -159,9 +159,9 @@ public final class SecretKeyRotation {
     }
   }
 
-  private static boolean opens(SecretBox box, UUID context, byte[] stored) {
+  private static boolean decrypts(AesGcmCipher box, UUID context, byte[] stored) {
     try {
-      box.open(context, stored);
+      box.decrypt(context, stored);
       return true;
     } catch (MissingSecretException other) {
       return false;

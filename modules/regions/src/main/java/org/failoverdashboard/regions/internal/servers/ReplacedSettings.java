@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.internal.Causes;
+import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the settings that were replaced when synchronous replication was enabled. */
@@ -46,7 +46,7 @@ record ReplacedSettings(DataSource control) {
 
   Optional<Before> of(ClusterId cluster) {
     String sql = "select max_loss_bytes, servers from replaced_settings where cluster_id = ?";
-    Sql.Reading<Before> before = row -> new Before(row.getLong(1), read(row.getString(2)));
+    Sql.RowMapper<Before> before = row -> new Before(row.getLong(1), read(row.getString(2)));
     return run(
         connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
   }
@@ -61,7 +61,7 @@ record ReplacedSettings(DataSource control) {
       return work.on(connection);
     } catch (SQLException failure) {
       throw new ControlDatabaseException(
-          "The control database is unavailable: " + Causes.rootMessage(failure), failure);
+          "The control database is unavailable: " + ExceptionCauses.rootMessage(failure), failure);
     }
   }
 

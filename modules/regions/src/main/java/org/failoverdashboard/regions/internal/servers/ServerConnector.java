@@ -58,7 +58,7 @@ final class ServerConnector {
       return work.on(server);
     } catch (SQLException refused) {
       throw new InvalidInputException(
-          List.of(ServerRefusal.explain(refused, node.address(), credentials)));
+          List.of(ConnectionErrorTranslator.explain(refused, node.address(), credentials)));
     }
   }
 

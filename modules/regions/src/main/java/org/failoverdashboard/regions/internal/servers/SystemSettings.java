@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
 import java.util.Set;
-import org.failoverdashboard.regions.api.postgres.SettingsFiles;
+import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -25,7 +25,7 @@ final class SystemSettings {
 
   private static final String UNREAD =
       "select %s, error from pg_file_settings where %s"
-          .formatted(SettingsFiles.PLACE, SettingsFiles.UNREAD);
+          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.PARSE_ERROR);
 
   private static final String WRITTEN =
       """

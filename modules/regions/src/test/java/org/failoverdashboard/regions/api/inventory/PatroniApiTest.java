@@ -29,8 +29,8 @@ class PatroniApiTest {
   void whatIsNoHostToHttpIsNotReached() {
     PatroniApi api = PatroniApi.parse("http://op:x@{host}:8008").orElseThrow();
 
-    assertThat(List.of("db-1.example.com", "db1", "10.1.0.4", "fd00::4")).allMatch(api::reaches);
-    assertThat(List.of("pg_1", "pg.1")).noneMatch(api::reaches);
+    assertThat(List.of("db-1.example.com", "db1", "10.1.0.4", "fd00::4")).allMatch(api::isValidHost);
+    assertThat(List.of("pg_1", "pg.1")).noneMatch(api::isValidHost);
   }
 
   /** Nobody has to escape what a password may hold. */
@@ -39,8 +39,8 @@ class PatroniApiTest {
     PatroniApi api = PatroniApi.parse("http://op:a:b@c/%d?@{host}:8008/").orElseThrow();
 
     assertThat(api).isEqualTo(new PatroniApi(false, 8008, "op", "a:b@c/%d?"));
-    assertThat(api.shown()).isEqualTo("http://op@{host}:8008").isEqualTo(api.toString());
-    assertThat(PatroniApi.parse(api.shown())).contains(api.with(null));
+    assertThat(api.displayAddress()).isEqualTo("http://op@{host}:8008").isEqualTo(api.toString());
+    assertThat(PatroniApi.parse(api.displayAddress())).contains(api.with(null));
   }
 
   /** Whoever may declare a node would be told the password otherwise. */
@@ -48,7 +48,7 @@ class PatroniApiTest {
   void thePasswordIsForTheHostsThatItWasGivenFor() {
     PatroniApi api =
         new PatroniApi(true, 8008, "op", null)
-            .opened(PatroniApi.secret(List.of("10.1.0.4", "10.1.0.5"), "a b\nc"));
+            .withSecret(PatroniApi.secret(List.of("10.1.0.4", "10.1.0.5"), "a b\nc"));
 
     assertThat(api.password()).isEqualTo("a b\nc");
     assertThat(api.trusts(at("10.1.0.5"))).isTrue();

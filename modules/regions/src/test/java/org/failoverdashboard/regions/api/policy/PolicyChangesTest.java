@@ -7,11 +7,11 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.junit.jupiter.api.Test;
 
 class PolicyChangesTest {
-  private static final Policy THEN = PolicyForm.losing(77L, 1_000L, 2_000L).over(Policy.DEFAULT);
+  private static final Policy THEN = PolicyForm.fastest(77L, 1_000L, 2_000L).over(Policy.DEFAULT);
 
   @Test
   void whatIsNotSaidStays() {
-    Policy changed = PolicyForm.losing(0L, null, null).over(THEN);
+    Policy changed = PolicyForm.fastest(0L, null, null).over(THEN);
 
     assertThat(changed.maxLossBytes()).isZero();
     assertThat(changed.coolDown()).hasMillis(1_000);
@@ -21,7 +21,7 @@ class PolicyChangesTest {
 
   @Test
   void whatIsWrongIsSaidOfTheField() {
-    assertThatThrownBy(() -> PolicyForm.losing(-1L, null, null).over(THEN))
+    assertThatThrownBy(() -> PolicyForm.fastest(-1L, null, null).over(THEN))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("policy.max_loss_bytes");
   }

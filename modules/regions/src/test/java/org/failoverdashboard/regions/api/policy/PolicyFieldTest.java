@@ -34,7 +34,7 @@ class PolicyFieldTest {
             .with(PolicyField.REGION_ORDER, List.of("eu"));
 
     assertThat(other.silenceLimit()).isEqualTo(Duration.ofMillis(77));
-    assertThat(other.onWritesStalled()).isEqualTo(Response.FAIL_OVER);
+    assertThat(other.onWritesStalled()).isEqualTo(FailureResponse.FAIL_OVER);
     assertThat(PolicyForm.of(other).or(Policy.DEFAULT)).isEqualTo(other);
     assertThat(PolicyForm.EMPTY.or(other)).isEqualTo(other);
   }

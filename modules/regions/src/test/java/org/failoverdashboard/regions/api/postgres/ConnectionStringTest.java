@@ -102,12 +102,12 @@ class ConnectionStringTest {
           postgres://u:p@a,[::1]/?sslmode=require | user='u' password='p' host='10.0.0.9' port='5433' sslmode='require'
           """)
   void towardsAPrimaryAllButTheAddressStays(String before, String after) {
-    assertThat(ConnectionString.parse(before).to(THERE).format()).isEqualTo(after);
+    assertThat(ConnectionString.parse(before).withPrimary(THERE).format()).isEqualTo(after);
   }
 
   @Test
   void aStandbyStreamsUnderOneName() {
-    assertThat(ConnectionString.parse("host=a application_name=x user=u").as("b").format())
+    assertThat(ConnectionString.parse("host=a application_name=x user=u").withApplicationName("b").format())
         .isEqualTo("host='a' application_name='b' user='u'");
   }
 

@@ -21,8 +21,8 @@ class NodePasswordsTest {
   private static final NodeId NODE = new NodeId(new UUID(0, 1));
   private static final String KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 
-  private final SecretKeys sealing =
-      new SecretKeys(Optional.of(KEY), Optional.empty(), new SecureRandom());
+  private final RotatingSecretCipher sealing =
+      new RotatingSecretCipher(Optional.of(KEY), Optional.empty(), new SecureRandom());
   private @TempDir Path directory = Path.of("");
   private NodePasswords passwords = reading(Optional.empty());
 
@@ -37,14 +37,14 @@ class NodePasswordsTest {
 
   @Test
   void aVariableIsRead() {
-    assertThat(passwords.behind("env:PW")).isEqualTo("from-env");
+    assertThat(passwords.resolve("env:PW")).isEqualTo("from-env");
   }
 
   @Test
   void aFilesFirstLineIsRead() throws IOException {
     Path file = Files.writeString(directory.resolve("pw"), "from-file\nrest\n");
 
-    assertThat(passwords.behind("file:" + file)).isEqualTo("from-file");
+    assertThat(passwords.resolve("file:" + file)).isEqualTo("from-file");
     assertThat(passwords.refusal("file:" + file)).isEmpty();
   }
 
@@ -55,7 +55,7 @@ class NodePasswordsTest {
     Path data = Files.createSymbolicLink(directory.resolve("..data"), version.getFileName());
     Path link = Files.createSymbolicLink(directory.resolve("pw"), data.getFileName().resolve("pw"));
 
-    assertThat(passwords.behind("file:" + link)).isEqualTo("from-file");
+    assertThat(passwords.resolve("file:" + link)).isEqualTo("from-file");
   }
 
   @Test
@@ -71,11 +71,11 @@ class NodePasswordsTest {
             directory,
             directory.resolve("..").resolve(elsewhere.getFileName()).resolve("pw"))) {
       assertThat(passwords.refusal("file:" + path)).as("%s", path).isPresent();
-      assertThatThrownBy(() -> passwords.behind("file:" + path))
+      assertThatThrownBy(() -> passwords.resolve("file:" + path))
           .isInstanceOf(MissingSecretException.class)
           .hasMessageContaining("must be below " + directory);
     }
-    assertThatThrownBy(() -> passwords.behind("file:" + link))
+    assertThatThrownBy(() -> passwords.resolve("file:" + link))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("links to a file outside");
   }
@@ -87,31 +87,31 @@ class NodePasswordsTest {
 
     assertThat(none.refusal("env:PW")).isEmpty();
     assertThat(none.refusal("file:" + file)).isPresent();
-    assertThatThrownBy(() -> none.behind("file:" + file))
+    assertThatThrownBy(() -> none.resolve("file:" + file))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("FAILOVER_SECRETS_DIRECTORY");
   }
 
   @Test
   void namesUnresolvableReference() {
-    assertThatThrownBy(() -> passwords.behind("env:ABSENT"))
+    assertThatThrownBy(() -> passwords.resolve("env:ABSENT"))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("ABSENT is not set");
-    assertThatThrownBy(() -> passwords.behind("file:" + directory.resolve("absent")))
+    assertThatThrownBy(() -> passwords.resolve("file:" + directory.resolve("absent")))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("cannot be read");
   }
 
   @Test
   void rejectsReferenceToOwnSettings() {
-    assertThatThrownBy(() -> passwords.behind("env:FAILOVER_SECRET_KEY"))
+    assertThatThrownBy(() -> passwords.resolve("env:FAILOVER_SECRET_KEY"))
         .isInstanceOf(MissingSecretException.class);
   }
 
   @Test
   void decryptsAndComparesStoredPassword() {
-    byte[] sealed = sealing.seal(NODE.value(), "stored");
-    StoredAccess access = new StoredAccess("u", "db", null, sealed);
+    byte[] sealed = sealing.encrypt(NODE.value(), "stored");
+    StoredNodeCredentials access = new StoredNodeCredentials("u", "db", null, sealed);
     assertThat(passwords.of(NODE, access)).isEqualTo("stored");
     assertThat(passwords.isStored(NODE, access, "stored")).isTrue();
     assertThat(passwords.isStored(NODE, access, "other")).isFalse();
@@ -119,8 +119,8 @@ class NodePasswordsTest {
 
   @Test
   void encryptionRequiresKey() {
-    SecretKeys none = new SecretKeys(Optional.empty(), Optional.empty(), new SecureRandom());
-    assertThatThrownBy(() -> none.seal(NODE.value(), "p"))
+    RotatingSecretCipher none = new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
+    assertThatThrownBy(() -> none.encrypt(NODE.value(), "p"))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("openssl rand -base64 32");
   }

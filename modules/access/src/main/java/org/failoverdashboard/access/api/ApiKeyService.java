@@ -1,0 +1,39 @@
+package org.failoverdashboard.access.api;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+
+/**
+ * Creates, rotates and revokes API keys. Each change is recorded as an event and applies
+ * immediately on this instance, and within two seconds on the others. Changes require the control
+ * database.
+ */
+public interface ApiKeyService {
+  /** The longest time that an old secret may stay valid after a rotation. */
+  Duration LONGEST_OVERLAP = Duration.ofDays(1);
+
+  /** Returns all keys, sorted by name. */
+  List<ApiKey> all();
+
+  /**
+   * @throws InvalidInputException naming each field that is wrong
+   */
+  NewApiKey create(ApiKeyForm form, Actor by);
+
+  /**
+   * Generates a new secret for a key.
+   *
+   * @param overlap how long the current secret stays valid, up to {@link #LONGEST_OVERLAP}
+   * @throws NotInInventoryException if the key does not exist
+   */
+  NewApiKey rotate(UUID id, Duration overlap, Actor by);
+
+  /**
+   * @throws NotInInventoryException when there is no such key
+   */
+  void revoke(UUID id, Actor by);
+}

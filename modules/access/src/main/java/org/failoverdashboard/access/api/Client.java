@@ -1,8 +1,0 @@
-package org.failoverdashboard.access.api;
-
-/**
- * The IP address and browser from which a session is used.
- *
- * @param browser a short name, such as {@code Firefox on Linux}
- */
-public record Client(String address, String browser) {}

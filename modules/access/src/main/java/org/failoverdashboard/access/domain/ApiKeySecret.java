@@ -1,0 +1,49 @@
+package org.failoverdashboard.access.domain;
+
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.failoverdashboard.regions.api.secrets.Sha256;
+
+/**
+ * The secret of an API key: {@code fdk_}, a public prefix, a dot and 256 random bits. With this
+ * much entropy an unsalted SHA-256 hash is enough.
+ *
+ * @param text the complete secret
+ */
+public record ApiKeySecret(String text) {
+  private static final String MARK = "fdk_";
+  private static final Pattern FORM = Pattern.compile("fdk_[A-Za-z0-9_-]{8}\\.[A-Za-z0-9_-]{43}");
+  private static final int PREFIX_BYTES = 6;
+  private static final int SECRET_BYTES = 32;
+
+  public static ApiKeySecret random(SecureRandom random) {
+    return new ApiKeySecret(MARK + text(random, PREFIX_BYTES) + "." + text(random, SECRET_BYTES));
+  }
+
+  private static String text(SecureRandom random, int bytes) {
+    byte[] chosen = new byte[bytes];
+    random.nextBytes(chosen);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(chosen);
+  }
+
+  public static Optional<ApiKeySecret> parse(String text) {
+    return FORM.matcher(text).matches() ? Optional.of(new ApiKeySecret(text)) : Optional.empty();
+  }
+
+  /** {@code fdk_} and eight characters. */
+  public String prefix() {
+    return text.substring(0, text.indexOf('.'));
+  }
+
+  public byte[] hash() {
+    return Sha256.of(text);
+  }
+
+  /** Without the secret. */
+  @Override
+  public String toString() {
+    return prefix();
+  }
+}

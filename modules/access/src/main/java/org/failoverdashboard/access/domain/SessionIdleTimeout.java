@@ -1,0 +1,36 @@
+package org.failoverdashboard.access.domain;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.TokenSigningKeys;
+
+/**
+ * The idle timeout of sessions. Activity is recorded at renewals, and an access token lasts ten
+ * minutes, so an idle session ends up to ten minutes after this timeout.
+ */
+public record SessionIdleTimeout(Duration length) {
+  private static final DurationSetting SETTING =
+      new DurationSetting(
+          "FAILOVER_SESSION_IDLE", Duration.ofHours(2), Duration.ofMinutes(15), SessionService.MAX_LIFETIME);
+
+  /**
+   * @param text the configured value; empty for two hours
+   * @throws IllegalArgumentException if the value is invalid
+   */
+  public static SessionIdleTimeout of(Optional<String> text) {
+    return new SessionIdleTimeout(SETTING.read(text));
+  }
+
+  /** When a session ends unless it is used again. */
+  public Instant ends(Instant usedAt, Instant atTheLatest) {
+    Instant idle = usedAt.plus(length).plus(TokenSigningKeys.TOKEN_LIFE);
+    return idle.isBefore(atTheLatest) ? idle : atTheLatest;
+  }
+
+  /** Returns the cutoff: sessions last used at or before it have timed out. */
+  public Instant idleCutoff(Instant now) {
+    return now.minus(length).minus(TokenSigningKeys.TOKEN_LIFE);
+  }
+}

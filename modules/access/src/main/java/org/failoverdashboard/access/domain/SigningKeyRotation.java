@@ -1,0 +1,65 @@
+package org.failoverdashboard.access.domain;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.failoverdashboard.access.api.TokenSigningKey;
+import org.failoverdashboard.access.api.TokenSigningKeys;
+
+/**
+ * Pure rules for rotating token signing keys.
+ *
+ * <p>Each key signs for one day. The next key is published in advance, so that every instance knows
+ * it before its first token arrives. The previous key stays valid until its last token has expired.
+ */
+public final class SigningKeyRotation {
+  static final Duration SIGNS = Duration.ofDays(1);
+
+  /** How long a key is known before it signs. */
+  static final Duration AHEAD = Duration.ofMinutes(5);
+
+  /** How long another instance may keep signing with the previous key. */
+  private static final Duration LATE = Duration.ofMinutes(1);
+
+  private static final Duration STILL_COUNTS =
+      TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW).plus(LATE);
+
+  private SigningKeyRotation() {}
+
+  /** Empty only when there is no key. */
+  public static Optional<TokenSigningKey> signer(List<TokenSigningKey> keys, Instant now) {
+    List<TokenSigningKey> sorted = sorted(keys);
+    return sorted.reversed().stream()
+        .filter(key -> !key.signsFrom().isAfter(now))
+        .findFirst()
+        .or(() -> sorted.stream().findFirst());
+  }
+
+  /** Returns all keys except replaced ones whose last token has expired. */
+  public static List<TokenSigningKey> accepted(List<TokenSigningKey> keys, Instant now) {
+    List<TokenSigningKey> sorted = sorted(keys);
+    return IntStream.range(0, sorted.size())
+        .filter(i ->
+            i + 1 == sorted.size() || sorted.get(i + 1).signsFrom().plus(STILL_COUNTS).isAfter(now))
+        .mapToObj(sorted::get)
+        .toList();
+  }
+
+  /** Returns when a new key should start signing, or empty if none is due. */
+  public static Optional<Instant> nextKeyStart(List<TokenSigningKey> keys, Instant now) {
+    if (keys.isEmpty()) {
+      return Optional.of(now);
+    }
+    Instant due = sorted(keys).getLast().signsFrom().plus(SIGNS);
+    return due.isAfter(now.plus(AHEAD)) ? Optional.empty() : Optional.of(now.plus(AHEAD));
+  }
+
+  private static List<TokenSigningKey> sorted(List<TokenSigningKey> keys) {
+    return keys.stream()
+        .sorted(Comparator.comparing(TokenSigningKey::signsFrom).thenComparing(TokenSigningKey::id))
+        .toList();
+  }
+}

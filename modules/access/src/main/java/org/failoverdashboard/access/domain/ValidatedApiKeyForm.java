@@ -1,0 +1,78 @@
+package org.failoverdashboard.access.domain;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.failoverdashboard.access.api.ApiKey;
+import org.failoverdashboard.access.api.ApiKeyForm;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A validated request to create an API key.
+ *
+ * @param life the key's lifetime; null if it never expires
+ */
+public record ValidatedApiKeyForm(String name, List<RoleGrant> grants, @Nullable Duration life) {
+  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+  private static final int USUAL_DAYS = 90;
+  private static final int MOST_DAYS = 366;
+  private static final List<RoleGrant> SEES_ALL = List.of(RoleGrant.everywhere(Role.VIEWER));
+
+  public ValidatedApiKeyForm {
+    grants = List.copyOf(grants);
+  }
+
+  /**
+   * @throws InvalidInputException naming each field that is wrong
+   */
+  public static ValidatedApiKeyForm of(ApiKeyForm form) {
+    List<Violation> violations = new ArrayList<>();
+    String name = form.name() == null ? "" : form.name();
+    if (!NAME.matcher(name).matches()) {
+      violations.add(new Violation("name", "must be 1 to 63 lower-case letters, digits or dashes"));
+    }
+    int days = Objects.requireNonNullElse(form.expiresInDays(), USUAL_DAYS);
+    if (days < 1 || days > MOST_DAYS) {
+      violations.add(
+          new Violation("expires_in_days", "must be 1 to " + MOST_DAYS + ", was " + days));
+    }
+    List<RoleGrant> grants = List.of();
+    try {
+      grants = UserFormValidator.grants(form.grants());
+    } catch (InvalidInputException wrong) {
+      violations.addAll(wrong.violations());
+    }
+    boolean screen = Boolean.TRUE.equals(form.screen());
+    if (screen) {
+      violations.addAll(wrongForAScreen(form, grants));
+    }
+    InvalidInputException.throwIfAny(violations);
+    return screen
+        ? new ValidatedApiKeyForm(name, grants.isEmpty() ? SEES_ALL : grants, null)
+        : new ValidatedApiKeyForm(name, grants, Duration.ofDays(days));
+  }
+
+  /** A wall display is unattended and its key never expires, so the key must be read-only. */
+  private static List<Violation> wrongForAScreen(ApiKeyForm form, List<RoleGrant> grants) {
+    List<Violation> wrong = new ArrayList<>();
+    if (grants.stream().anyMatch(grant -> grant.role() != Role.VIEWER)) {
+      wrong.add(new Violation("grants", "must be viewer only: a wall display key is read-only"));
+    }
+    if (form.expiresInDays() != null) {
+      wrong.add(
+          new Violation("expires_in_days", "must be omitted: a wall display key does not expire"));
+    }
+    return wrong;
+  }
+
+  public Instant expiresAt(Instant now) {
+    return life == null ? ApiKey.NEVER : now.plus(life);
+  }
+}

@@ -1,0 +1,36 @@
+package org.failoverdashboard.access.internal;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import jakarta.inject.Inject;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+import org.hibernate.Session;
+
+/** Records audit events for changes to users and API keys, in the transaction of the change. */
+@ApplicationScoped
+public class AccessEventRecorder {
+  @PersistenceContext(unitName = "control")
+  private EntityManager entities;
+
+  @Inject private EventStore store;
+  @Inject private Event<DomainEvent> happened;
+  @Inject private IdGenerator idGenerator;
+  @Inject private Time time;
+
+  /** Records an event. Call it last in a transaction; listeners are notified after the commit. */
+  public void record(String type, Actor by, String reason, Map<String, Object> payload) {
+    DomainEvent event =
+        new DomainEvent(idGenerator.next(), "access", type, time.now(), by, null, reason, payload);
+    entities.flush();
+    entities.unwrap(Session.class).doWork(connection -> store.append(connection, List.of(event)));
+    happened.fire(event);
+  }
+}

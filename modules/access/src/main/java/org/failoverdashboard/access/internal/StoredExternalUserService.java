@@ -1,0 +1,92 @@
+package org.failoverdashboard.access.internal;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.access.api.ExternalUserService;
+import org.failoverdashboard.access.api.ExternalUserService.RegistrationResult;
+import org.failoverdashboard.access.api.ExternalUser;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+
+/** Stores users of identity providers in the same table as local users. */
+@ApplicationScoped
+public class StoredExternalUserService implements ExternalUserService {
+  @Inject private UserStore store;
+  @Inject private AccountCache accountCache;
+  @Inject private ControlDatabase database;
+  @Inject private AccessEventRecorder events;
+  @Inject private IdGenerator idGenerator;
+  @Inject private Time time;
+
+  @Override
+  public RegistrationResult register(ExternalUser who) {
+    database.requireMigrated();
+    UserStore.ExternalRegistration externalRegistration =
+        store.register(who, idGenerator.next(), time.now(), arrived -> recordEvent(arrived, who));
+    return switch (externalRegistration.how()) {
+      case NAME_TAKEN -> new RegistrationResult.NameTaken(externalRegistration.name());
+      case DISABLED -> new RegistrationResult.Disabled(externalRegistration.name());
+      case FIRST, AGAIN -> welcome(externalRegistration.name());
+    };
+  }
+
+  private void recordEvent(UserStore.ExternalRegistration externalRegistration, ExternalUser who) {
+    if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.FIRST) {
+      recordEvent("access.person.arrived", externalRegistration.name(), " signed in for the first time", who);
+    } else if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.AGAIN && externalRegistration.changed()) {
+      recordEvent("access.person.regrouped", externalRegistration.name(), " has different permissions", who);
+    }
+  }
+
+  private RegistrationResult welcome(String name) {
+    accountCache.refresh();
+    return accountCache
+        .accounts()
+        .find(name)
+        .map(UserAccount::identity)
+        .map(RegistrationResult.Admitted::new)
+        .orElseThrow(
+            () -> new ControlDatabaseException("Cannot read users from the control database"));
+  }
+
+  @Override
+  public void revokeAllPermissions(String issuer, String subject) {
+    database.requireMigrated();
+    boolean lost =
+        store.revokeAllPermissions(
+            issuer,
+            subject,
+            name ->
+                recordEvent(
+                    "access.person.regrouped",
+                    name,
+                    " no longer has any permissions",
+                    new ExternalUser(issuer, subject, name, List.of())));
+    if (lost) {
+      accountCache.refresh();
+    }
+  }
+
+  private void recordEvent(String type, String name, String what, ExternalUser who) {
+    events.record(
+        type,
+        Actor.person(name),
+        name + what + " (identity provider: " + who.issuer() + ")",
+        Map.of(
+            "person",
+            name,
+            "issuer",
+            who.issuer(),
+            "subject",
+            who.subject(),
+            "grants",
+            RoleGrant.formatAll(who.grants())));
+  }
+}

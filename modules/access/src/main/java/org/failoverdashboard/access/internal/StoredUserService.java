@@ -1,0 +1,177 @@
+package org.failoverdashboard.access.internal;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserForm;
+import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.domain.PasswordRules;
+import org.failoverdashboard.access.domain.UserFormValidator;
+import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages users in the control database: validates each change, then stores it with its audit
+ * event.
+ */
+@ApplicationScoped
+public class StoredUserService implements UserService {
+  @Inject private UserStore store;
+  @Inject private AccountCache accountCache;
+  @Inject private PasswordHasher hasher;
+  @Inject private TemporaryPasswordPolicy given;
+  @Inject private ControlDatabase database;
+  @Inject private AccessEventRecorder events;
+  @Inject private IdGenerator idGenerator;
+  @Inject private Time time;
+
+  @Override
+  public List<User> all() {
+    return accountCache.accounts().sorted().stream().map(UserAccount::toUser).toList();
+  }
+
+  @Override
+  public Optional<User> find(String name) {
+    return accountCache.accounts().find(name).map(UserAccount::toUser);
+  }
+
+  @Override
+  public void create(UserForm form, Actor by) {
+    UserFormValidator.validateNew(form);
+    String name = String.valueOf(form.name());
+    refuseConfigured(name, "is taken by the administrator defined in the configuration");
+    String hash = hasher.hash(String.valueOf(form.password()));
+    Instant now = time.now();
+    PersonEntity person =
+        new PersonEntity(idGenerator.next(), name, hash, UserFormValidator.grants(form.grants()), now);
+    person.assignTemporaryPassword(hash, given.ends(now));
+    writeAndRefresh(() ->
+        store.create(
+            person, () -> recordEvent("access.person.created", by, name + " was added as a user", name)));
+  }
+
+  @Override
+  public void update(String name, UserForm form, Actor by) {
+    UserFormValidator.validateUpdate(name, form);
+    refuseConfigured(name, "is defined in the configuration and cannot be changed here");
+    refuseIfExternal(name, "password", form.password());
+    refuseIfExternal(name, "grants", form.grants());
+    Instant now = time.now();
+    // An external administrator may reset the last local one's password. It must not expire.
+    Instant ends = accountCache.accounts().isLastPermanentAdmin(name, now) ? null : given.ends(now);
+    write(
+        name,
+        person -> {
+          if (form.grants() != null) {
+            person.assignGrants(UserFormValidator.grants(form.grants()));
+          }
+          if (form.password() != null) {
+            person.assignTemporaryPassword(hasher.hash(form.password()), ends);
+          }
+          if (form.disabled() != null) {
+            person.disabled(form.disabled());
+          }
+          person.endAllTokens();
+          return true;
+        },
+        "access.person.changed",
+        by,
+        "User " + name + " was updated");
+  }
+
+  @Override
+  public void delete(String name, Actor by) {
+    refuseConfigured(name, "is defined in the configuration and cannot be deleted");
+    write(name, _ -> false, "access.person.deleted", by, name + " was deleted");
+  }
+
+  @Override
+  public void signOutEverywhere(String name, Actor by) {
+    refuseConfigured(
+        name,
+        "is defined in the configuration. To end all its sessions, change"
+            + " FAILOVER_ADMIN_PASSWORD");
+    write(
+        name,
+        person -> {
+          person.endAllTokens();
+          return true;
+        },
+        "access.person.signed-out",
+        by,
+        name + " was signed out everywhere");
+  }
+
+  @Override
+  public void changeOwnPassword(String name, String old, String wanted) {
+    refuseConfigured(
+        name, "is defined in the configuration; change FAILOVER_ADMIN_PASSWORD instead");
+    refuseIfExternal(name, "password", wanted);
+    PasswordRules.refusal(wanted, name)
+        .or(() ->
+            wanted.equals(old)
+                ? Optional.of("must differ from the current password")
+                : Optional.empty())
+        .ifPresent(reason -> {
+          throw new InvalidInputException("password", reason);
+        });
+    if (accountCache.byPassword(name, old).isEmpty()) {
+      throw new InvalidInputException("old_password", "is not your password");
+    }
+    String hash = hasher.hash(wanted);
+    write(
+        name,
+        person -> {
+          person.assignPermanentPassword(hash);
+          person.endAllTokens();
+          return true;
+        },
+        "access.password.changed",
+        Actor.person(name),
+        name + " changed their password");
+  }
+
+  private void write(
+      String name, Predicate<PersonEntity> change, String type, Actor by, String reason) {
+    writeAndRefresh(() ->
+        store.change(
+            name, change, accountCache.configured(), time.now(), () -> recordEvent(type, by, reason, name)));
+  }
+
+  private void refuseConfigured(String name, String reason) {
+    UserAccount configured = accountCache.configured();
+    if (configured != null && configured.name().equals(name)) {
+      throw new InvalidInputException("name", reason);
+    }
+  }
+
+  /** External users have no local password and receive their permissions at each sign-in. */
+  private void refuseIfExternal(String name, String field, @Nullable Object wanted) {
+    String issuer = find(name).map(User::provider).orElse(null);
+    if (wanted != null && issuer != null) {
+      throw new InvalidInputException(
+          field, "is managed by " + issuer + " and must be changed there");
+    }
+  }
+
+  private void writeAndRefresh(Runnable question) {
+    database.requireMigrated();
+    question.run();
+    accountCache.refresh();
+  }
+
+  private void recordEvent(String type, Actor by, String reason, String name) {
+    events.record(type, by, reason, Map.of("person", name));
+  }
+}

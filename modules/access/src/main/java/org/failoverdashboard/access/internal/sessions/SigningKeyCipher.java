@@ -1,0 +1,76 @@
+package org.failoverdashboard.access.internal.sessions;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.access.api.TokenSigningKey;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+
+/**
+ * Generates, encrypts and decrypts signing key pairs. Both halves are encrypted together, which
+ * also protects the public key from tampering.
+ */
+final class SigningKeyCipher {
+  private static final String ALGORITHM = "EC";
+  private static final String CURVE = "secp256r1";
+
+  private final SecretCipher secretCipher;
+
+  SigningKeyCipher(SecretCipher secretCipher) {
+    this.secretCipher = secretCipher;
+  }
+
+  static KeyPair random() {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
+      generator.initialize(new ECGenParameterSpec(CURVE));
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException(
+          "This Java runtime does not support the P-256 curve.", missing);
+    }
+  }
+
+  SigningKeyEntity encrypt(TokenSigningKey key) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    String text =
+        base64.encodeToString(key.pair().getPrivate().getEncoded())
+            + "."
+            + base64.encodeToString(key.pair().getPublic().getEncoded());
+    return new SigningKeyEntity(key.id(), secretCipher.encrypt(key.id(), text), key.signsFrom());
+  }
+
+  /**
+   * Decrypts a key pair. Returns empty if it was encrypted with another secret key; its tokens are
+   * then rejected.
+   */
+  Optional<TokenSigningKey> decrypt(SigningKeyEntity row) {
+    UUID id = row.id();
+    try {
+      return Optional.of(new TokenSigningKey(id, pair(secretCipher.decrypt(id, row.sealed())), row.signsFrom()));
+    } catch (MissingSecretException another) {
+      return Optional.empty();
+    }
+  }
+
+  private static KeyPair pair(String text) {
+    Base64.Decoder base64 = Base64.getDecoder();
+    int dot = text.indexOf('.');
+    try {
+      KeyFactory factory = KeyFactory.getInstance(ALGORITHM);
+      return new KeyPair(
+          factory.generatePublic(new X509EncodedKeySpec(base64.decode(text.substring(dot + 1)))),
+          factory.generatePrivate(new PKCS8EncodedKeySpec(base64.decode(text.substring(0, dot)))));
+    } catch (GeneralSecurityException broken) {
+      throw new IllegalStateException("A stored signing key is not a valid key pair.", broken);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package org.failoverdashboard.alerting.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends matching alerts to a set of channels. The first matching route applies.
+ *
+ * @param matching null matches all alerts
+ * @param channels channel names
+ * @param goOn whether later routes are also evaluated
+ * @param repeatMinutes the reminder interval for unacknowledged alerts; null means four hours
+ * @param escalateMinutes how long an alert may stay unacknowledged; null disables escalation. Both
+ *     escalation fields are serialized only when set, so that older versions can read other routes
+ * @param escalateTo the channels to notify on escalation
+ */
+public record AlertRoute(
+    @Nullable AlertScope matching,
+    List<String> channels,
+    boolean goOn,
+    @Nullable Integer repeatMinutes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer escalateMinutes,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> escalateTo) {
+  public AlertRoute {
+    channels = known(channels);
+    escalateTo = known(escalateTo);
+  }
+
+  /** Creates a route without escalation. */
+  public AlertRoute(
+      @Nullable AlertScope matching,
+      List<String> channels,
+      boolean goOn,
+      @Nullable Integer repeatMinutes) {
+    this(matching, channels, goOn, repeatMinutes, null, List.of());
+  }
+
+  private static List<String> known(@Nullable List<String> given) {
+    return given == null ? List.of() : given.stream().filter(Objects::nonNull).toList();
+  }
+
+  public boolean covers(Alert alert) {
+    return matching == null || matching.covers(alert);
+  }
+}

@@ -1,0 +1,70 @@
+package org.failoverdashboard.alerting.api;
+
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages notification channels, routes and silences. Invalid input causes {@link
+ * org.failoverdashboard.regions.api.errors.InvalidInputException}; an unknown name or id causes
+ * {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
+ */
+public interface ChannelService {
+  /** The result of a test notification: whether it was accepted, and a readable message. */
+  record ChannelTestResult(boolean taken, String said) {}
+
+  /** Returns all channels, sorted by name. */
+  List<NotificationChannel> all();
+
+  /**
+   * Creates or updates a channel. Omitted fields keep their values unless the host changes, so that
+   * a secret is never sent to another host. New recipients are notified of all open alerts.
+   */
+  NotificationChannel save(String name, @Nullable ChannelForm form, Actor by);
+
+  void delete(String name, Actor by);
+
+  /** Sends a test notification and waits for the response. */
+  ChannelTestResult test(String name, Actor by);
+
+  List<AlertRoute> routes();
+
+  /** Replaces all routes. */
+  List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor by);
+
+  /** Exports channels and routes in document form, without secrets. */
+  AlertingForm export();
+
+  /**
+   * Prepares the alerting part of an inventory import.
+   *
+   * @param prune whether to delete channels that are missing from the document's channel list
+   */
+  ImportSection prepareImport(AlertingForm form, boolean prune);
+
+  /**
+   * Returns the channels that such an alert would notify now, earliest first. The list is empty if
+   * the alert would be silenced.
+   *
+   * @param kind an id from docs/alerts.md
+   * @param cluster the affected cluster, or null
+   */
+  List<AlertRecipient> recipients(@Nullable String kind, @Nullable String cluster);
+
+  /** Returns the unexpired silences, earliest expiry first. */
+  List<AlertSilence> silences();
+
+  AlertSilence silence(@Nullable SilenceForm form, Actor by);
+
+  /** Expires a silence immediately. */
+  void endSilence(UUID id, Actor by);
+
+  /**
+   * A channel that an alert would notify.
+   *
+   * @param afterMinutes the escalation delay for an unacknowledged alert; 0 means immediately
+   */
+  record AlertRecipient(String channel, int afterMinutes) {}
+}

@@ -1,0 +1,79 @@
+package org.failoverdashboard.alerting.domain;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertRoute;
+
+/** Selects the channels for an alert. If no route matches, all channels are notified. */
+public record AlertRouter(List<AlertRoute> routes) {
+  private static final Duration REMINDED = Duration.ofHours(4);
+
+  public AlertRouter {
+    routes = List.copyOf(routes);
+  }
+
+  /**
+   * @param channels all existing channel names; routes that name only deleted channels are ignored
+   */
+  public static AlertRouter among(Set<String> channels, List<AlertRoute> routes) {
+    return new AlertRouter(
+        routes.stream()
+            .filter(route ->
+                route.channels().isEmpty()
+                    || Stream.concat(route.channels().stream(), route.escalateTo().stream())
+                        .anyMatch(channels::contains))
+            .toList());
+  }
+
+  public boolean routesTo(Alert alert, String channel, Instant now) {
+    return escalationDelay(alert, channel)
+        .filter(patience -> !alert.openedAt().plus(patience).isAfter(now))
+        .isPresent();
+  }
+
+  /**
+   * Returns the escalation delay for a channel: zero if it is notified immediately, empty if it is
+   * never notified.
+   */
+  public Optional<Duration> escalationDelay(Alert alert, String channel) {
+    List<AlertRoute> fitting = matching(alert);
+    if (fitting.isEmpty() || fitting.stream().anyMatch(it -> it.channels().contains(channel))) {
+      return Optional.of(Duration.ZERO);
+    }
+    return fitting.stream()
+        .filter(route -> route.escalateTo().contains(channel))
+        .flatMap(route -> Stream.ofNullable(route.escalateMinutes()))
+        .min(Comparator.naturalOrder())
+        .map(Duration::ofMinutes);
+  }
+
+  /** Returns the reminder interval for an unacknowledged alert. */
+  Duration reminderInterval(Alert alert, String channel) {
+    return matching(alert).stream()
+        .filter(route -> route.channels().contains(channel) || route.escalateTo().contains(channel))
+        .flatMap(route -> Stream.ofNullable(route.repeatMinutes()))
+        .findFirst()
+        .map(Duration::ofMinutes)
+        .orElse(REMINDED);
+  }
+
+  private List<AlertRoute> matching(Alert alert) {
+    List<AlertRoute> fitting = new ArrayList<>();
+    for (AlertRoute route : routes) {
+      if (route.covers(alert)) {
+        fitting.add(route);
+        if (!route.goOn()) {
+          break;
+        }
+      }
+    }
+    return fitting;
+  }
+}

@@ -1,0 +1,80 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.monitoring.api.views.NodeState.LAGGING;
+import static org.failoverdashboard.monitoring.api.views.NodeState.MAINTENANCE;
+import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one cluster as input to the alert rules.
+ *
+ * @param readiness null until the first readiness check
+ * @param incidents open and recently ended incidents
+ * @param usual the primary's baseline latency for this hour; null if unknown
+ * @param commit the commit latency of the last write probe; null if unknown
+ */
+public record ClusterAlertFacts(
+    ClusterView view,
+    @Nullable Readiness readiness,
+    List<Incident> incidents,
+    @Nullable LatencyBaseline usual,
+    @Nullable Duration commit) {
+  /** Creates the state without latency data. */
+  public ClusterAlertFacts(ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
+    this(view, readiness, incidents, null, null);
+  }
+
+  public ClusterAlertFacts {
+    incidents = List.copyOf(incidents);
+  }
+
+  Diagnosis.Kind diagnosis() {
+    return view.diagnosis().kind();
+  }
+
+  Optional<NodeView> primary() {
+    return view.nodes().stream().filter(node -> node.id().equals(view.primary())).findFirst();
+  }
+
+  /** Returns the standbys that are not in maintenance. */
+  Stream<NodeView> standbys() {
+    return view.nodes().stream()
+        .filter(node -> !node.id().equals(view.primary()) && node.state() != MAINTENANCE);
+  }
+
+  static boolean streams(NodeView node) {
+    return node.state() == STREAMING || node.state() == LAGGING;
+  }
+
+  /** Creates a match in the primary's region. */
+  AlertMatch hit(String summary) {
+    return hit(primary().map(NodeView::region).orElse(null), summary);
+  }
+
+  AlertMatch hit(@Nullable String region, String summary) {
+    return new AlertMatch(view.name(), view.name(), region, view.tags(), summary);
+  }
+
+  /** Creates a match in the given node's region. */
+  AlertMatch at(@Nullable String node, String summary) {
+    return hit(
+        view.nodes().stream()
+            .filter(each -> each.name().equals(node))
+            .map(NodeView::region)
+            .findFirst()
+            .orElse(null),
+        summary);
+  }
+}

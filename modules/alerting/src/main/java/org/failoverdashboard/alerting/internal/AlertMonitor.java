@@ -1,0 +1,189 @@
+package org.failoverdashboard.alerting.internal;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.domain.AlertEvaluator;
+import org.failoverdashboard.alerting.domain.AlertFacts;
+import org.failoverdashboard.alerting.domain.AlertRules;
+import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
+import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentChanged;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the system state and opens or resolves alerts. Only the leader instance does this,
+ * because instances can have different views.
+ */
+@ApplicationScoped
+public class AlertMonitor {
+  private static final Logger LOG = System.getLogger(AlertMonitor.class.getName());
+
+  /** A failover can start and finish between two evaluations. */
+  private static final Duration LATELY = Duration.ofSeconds(20);
+
+  private static final int RECENT = 500;
+
+  private LiveClusterViews live;
+  private MonitoringService watches;
+  private ReadinessService readiness;
+  private IncidentService incidentService;
+  private ChartService chartService;
+  private InstanceRegistry instanceRegistry;
+  private CircuitBreakerService circuitBreaker;
+  private ApprovalService approvalService;
+  private SwitchoverScheduler switchoverScheduler;
+  private RegionMoveService moving;
+  private RedisHealth sharing;
+  private EventBacklog recording;
+  private StoredAlerts alerts;
+  private ChannelService channelService;
+  private Time time;
+  private Map<NodeId, LatencyBaseline> usual = Map.of();
+  private @Nullable Instant usualOf;
+
+  /** The time of the latest confirmed primary failure. */
+  private volatile @Nullable Instant lostAt;
+
+  private final AlertEvaluator evaluator = new AlertEvaluator(AlertRules.ROWS);
+
+  /** For the container's proxy only. */
+  @SuppressWarnings("NullAway.Init")
+  protected AlertMonitor() {}
+
+  @Inject
+  AlertMonitor(
+      LiveClusterViews live,
+      MonitoringService watches,
+      ReadinessService readying,
+      IncidentService incidentService,
+      ChartService chartService,
+      InstanceRegistry instanceRegistry,
+      CircuitBreakerService braking,
+      ApprovalService approvalService,
+      SwitchoverScheduler switchoverScheduler,
+      RegionMoveService moving,
+      RedisHealth sharing,
+      EventBacklog recording,
+      StoredAlerts alerts,
+      ChannelService channelService,
+      Time time) {
+    this.live = live;
+    this.watches = watches;
+    this.readiness = readying;
+    this.incidentService = incidentService;
+    this.chartService = chartService;
+    this.instanceRegistry = instanceRegistry;
+    this.circuitBreaker = braking;
+    this.approvalService = approvalService;
+    this.switchoverScheduler = switchoverScheduler;
+    this.moving = moving;
+    this.sharing = sharing;
+    this.recording = recording;
+    this.alerts = alerts;
+    this.channelService = channelService;
+    this.time = time;
+  }
+
+  /** Called on the thread that records events. */
+  void changed(@Observes IncidentChanged changed) {
+    Incident incident = changed.incident();
+    Instant last = lostAt;
+    if (incident.kind() == Incident.Kind.FAILOVER) {
+      AlertRules.lostAt(incident)
+          .filter(at -> last == null || at.isAfter(last))
+          .ifPresent(at -> lostAt = at);
+    }
+  }
+
+  boolean isUrgent() {
+    return AlertEvaluationSchedule.isUrgent(lostAt, time.now());
+  }
+
+  /**
+   * @return whether this instance is the leader
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the control database is
+   *     unavailable
+   */
+  boolean evaluate() {
+    List<RunningInstance> all = instanceRegistry.all();
+    List<RunningInstance> leading =
+        all.stream().filter(observer -> observer.here() && observer.leads()).toList();
+    leading.forEach(me ->
+        alerts.change(
+            evaluator.evaluate(collectFacts(all), alerts.open(), time.nanoTime()), Actor.observer(me.name())));
+    return !leading.isEmpty();
+  }
+
+  /** Loads the latency baselines once per hour, and keeps the previous ones on failure. */
+  private Map<NodeId, LatencyBaseline> usual() {
+    Instant hour = time.now().truncatedTo(ChronoUnit.HOURS);
+    if (!hour.equals(usualOf)) {
+      usualOf = hour;
+      try {
+        usual = chartService.latencyBaselines(hour);
+      } catch (HistoryUnavailableException away) {
+        LOG.log(Level.DEBUG, "Could not load the latency baselines for this hour", away);
+      }
+    }
+    return usual;
+  }
+
+  AlertFacts collectFacts(List<RunningInstance> all) {
+    Map<NodeId, LatencyBaseline> usual = usual();
+    Instant since = time.now().minus(LATELY);
+    Map<String, List<Incident>> byCluster =
+        Stream.concat(incidentService.running().stream(), incidentService.recent(RECENT).stream())
+            .distinct()
+            .filter(incident -> incident.endedAt() == null || incident.endedAt().isAfter(since))
+            .collect(Collectors.groupingBy(Incident::cluster));
+    return new AlertFacts(
+        time.now(),
+        live.clusters().stream()
+            .map(view ->
+                new ClusterAlertFacts(
+                    view,
+                    readiness.latest(view.id()).orElse(null),
+                    byCluster.getOrDefault(view.name(), List.of()),
+                    view.primary() == null ? null : usual.get(view.primary()),
+                    watches.commitTime(view.id(), time.nanoTime()).orElse(null)))
+            .toList(),
+        all,
+        circuitBreaker.state().storm(),
+        sharing.available(),
+        recording.status().storing(),
+        channelService.all(),
+        approvalService.waiting(),
+        AlertFacts.calledOff(switchoverScheduler.all(), time.now()),
+        moving.closed());
+  }
+}

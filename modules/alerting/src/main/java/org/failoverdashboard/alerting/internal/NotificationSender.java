@@ -1,0 +1,84 @@
+package org.failoverdashboard.alerting.internal;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.domain.ChannelTarget;
+import org.failoverdashboard.alerting.domain.Notification;
+import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a notification over HTTP or SMTP, depending on the channel type. */
+final class NotificationSender {
+  private final NotificationFormatter bodies;
+  private final HttpSender web;
+  private final MailSender mail;
+  private final Time time;
+
+  /**
+   * @param tls whose certificates count
+   */
+  NotificationSender(NotificationFormatter bodies, ObjectMapper json, SSLContext tls, Time time) {
+    this.bodies = bodies;
+    this.web = new HttpSender(json, tls);
+    this.mail = new MailSender(bodies, tls);
+    this.time = time;
+  }
+
+  /**
+   * Returns why the target's address is forbidden, if it is. Checked before every delivery, because
+   * DNS records can change.
+   */
+  static Optional<String> refusal(ChannelTarget target) {
+    return Optional.ofNullable(URI.create(target.address()).getHost())
+        .flatMap(ForbiddenAddresses::refusal);
+  }
+
+  /**
+   * @param channel the channel name
+   */
+  DeliveryResult send(Notification notification, ChannelTarget target, String channel) throws InterruptedException {
+    Optional<String> refusal = refusal(target);
+    if (refusal.isPresent()) {
+      return new DeliveryResult.Refused(refusal.get());
+    }
+    return target.type() == ChannelType.EMAIL
+        ? mail.send(notification, target, time.now())
+        : web.send(target, bodies.of(notification, target, channel, time.now()));
+  }
+
+  /** The result of a delivery attempt. */
+  sealed interface DeliveryResult {
+    /**
+     * @param leftOut a message about rejected recipients; null if all were accepted
+     */
+    record Delivered(String said, @Nullable String leftOut) implements DeliveryResult {
+      Delivered(String said) {
+        this(said, null);
+      }
+    }
+
+    /**
+     * The receiver is temporarily unavailable.
+     *
+     * @param wanted the delay that it requested, or zero
+     */
+    record RetryLater(String why, Duration wanted) implements DeliveryResult {}
+
+    /** Describes a failed TLS handshake. */
+    static String untrusted(SSLException why) {
+      return "The receiver's certificate is not trusted, or it does not support TLS. For a"
+          + " private CA, set FAILOVER_ALERTS_CA_FILE. "
+          + why.getMessage();
+    }
+
+    /** The receiver rejected this notification but may accept others. */
+    record Refused(String why) implements DeliveryResult {}
+  }
+}

@@ -1,0 +1,579 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.alerting.domain.Fleets.cluster;
+import static org.failoverdashboard.alerting.domain.Fleets.incident;
+import static org.failoverdashboard.alerting.domain.Fleets.node;
+import static org.failoverdashboard.alerting.domain.Fleets.seen;
+import static org.failoverdashboard.alerting.domain.Fleets.with;
+import static org.failoverdashboard.core.api.IncidentPhase.BLOCKED;
+import static org.failoverdashboard.core.api.IncidentPhase.CONFIRMED;
+import static org.failoverdashboard.core.api.IncidentPhase.SUSPECTED;
+import static org.failoverdashboard.core.api.IncidentPhase.WRITABLE;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.DEGRADED;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.FOLLOWING;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.HEALTHY;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.PRIMARY_DEAD;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.PRIMARY_SUSPECTED;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.TWO_PRIMARIES;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.WRITES_STALLED;
+import static org.failoverdashboard.monitoring.api.views.NodeState.DOWN;
+import static org.failoverdashboard.monitoring.api.views.NodeState.MAINTENANCE;
+import static org.failoverdashboard.monitoring.api.views.NodeState.PRIMARY;
+import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.NotificationChannel;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class AlertRulesTest {
+  private static final ClusterAlertFacts WELL = cluster("orders", HEALTHY, PRIMARY, STREAMING);
+
+  private static final NotificationChannel PAGER =
+      new NotificationChannel(
+          new UUID(0, 9),
+          "pager",
+          ChannelType.WEBHOOK,
+          "https://example.com",
+          Fleets.SINCE,
+          null,
+          2,
+          "The receiver returned HTTP 401",
+          Fleets.SINCE);
+
+  /** What is seen, and what somebody has to know of it: nothing else. */
+  record Case(String name, AlertFacts seen, Map<String, String> told) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  static Stream<Case> cases() {
+    ClusterAlertFacts dead = cluster("orders", PRIMARY_DEAD, DOWN, STREAMING);
+    return Stream.of(
+        new Case("all is well", seen(WELL), Map.of()),
+        new Case("nothing is watched", seen(), Map.of()),
+        new Case(
+            "the grace period of a restart",
+            seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(29)))),
+            Map.of()),
+        new Case(
+            "the primary returned without its data",
+            seen(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)),
+            Map.of("orders/primary-lacks-data", "What was seen")),
+        new Case(
+            "the primary is not probed",
+            seen(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)),
+            Map.of("orders/not-monitored", "What was seen")),
+        new Case(
+            "suspected only",
+            seen(with(dead, incident("orders", Incident.State.RUNNING, null, SUSPECTED))),
+            Map.of()),
+        new Case(
+            "nobody takes writes",
+            seen(with(dead, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
+            Map.of(
+                "orders/primary-lost",
+                "Primary orders-1 has failed and the cluster does not accept writes")),
+        new Case(
+            "nobody may take over",
+            seen(with(dead, incident("orders", Incident.State.BLOCKED, null, CONFIRMED, BLOCKED))),
+            Map.of(
+                "orders/primary-lost",
+                "Primary orders-1 has failed and the cluster does not accept writes",
+                "orders/failover-refused",
+                "Failover is blocked (operator action required): loss is not allowed")),
+        new Case(
+            "the program waits before it replaces it",
+            seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(31)))),
+            Map.of(
+                "orders/failover-refused",
+                "Failover is blocked (automatic failover starts at 03:00:31 UTC): loss is not allowed")),
+        new Case(
+            "another program is to replace it",
+            seen(
+                new ClusterAlertFacts(
+                    dead.view(),
+                    new Readiness(Fleets.SINCE, 0, null, true, List.of()),
+                    List.of(incident("orders", Incident.State.BLOCKED, null, BLOCKED)))),
+            Map.of(
+                "orders/not-replaced",
+                "Primary orders-1 has failed and the external failover manager has not promoted a standby")),
+        new Case(
+            "a standby took over",
+            seen(
+                with(WELL, incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE))),
+            Map.of(
+                "orders/failover",
+                "orders-2 replaced orders-1 as primary: 870 ms without writes, no data lost")),
+        new Case(
+            "a standby took over that lacked something",
+            seen(
+                with(
+                    WELL,
+                    as(
+                        Incident.Kind.FAILOVER,
+                        20L << 10,
+                        incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE)))),
+            Map.of(
+                "orders/failover",
+                "orders-2 replaced orders-1 as primary: 870 ms without writes, at least 20.0 kB may be lost")),
+        new Case(
+            "a drill has taken the primary away",
+            seen(
+                with(
+                    dead,
+                    as(
+                        Incident.Kind.DRILL,
+                        null,
+                        incident("orders", Incident.State.RUNNING, null, CONFIRMED)))),
+            Map.of()),
+        new Case(
+            "a switchover took place",
+            seen(
+                with(
+                    WELL,
+                    as(
+                        Incident.Kind.SWITCHOVER,
+                        0L,
+                        incident("orders", Incident.State.RESOLVED, 130L, WRITABLE)))),
+            Map.of()),
+        new Case(
+            "nobody is left to prove that the primary is lost",
+            seen(cluster("orders", PRIMARY_SUSPECTED, DOWN, DOWN)),
+            Map.of("orders/no-primary", "What was seen")),
+        new Case(
+            "it is the copy of another cluster",
+            seen(cluster("orders", FOLLOWING, STREAMING, STREAMING)),
+            Map.of()),
+        new Case(
+            "two write",
+            seen(cluster("orders", TWO_PRIMARIES, PRIMARY, PRIMARY)),
+            Map.of("orders/two-primaries", "What was seen")),
+        new Case(
+            "writes stall",
+            seen(cluster("orders", WRITES_STALLED, PRIMARY, STREAMING)),
+            Map.of("orders/writes-stalled", "What was seen")),
+        new Case(
+            "the only standby is gone",
+            seen(cluster("orders", DEGRADED, PRIMARY, DOWN)),
+            Map.of("orders/no-standby", "No standby is streaming: orders-2 unavailable")),
+        new Case(
+            "an operator works on the only standby",
+            seen(cluster("orders", DEGRADED, PRIMARY, MAINTENANCE)),
+            Map.of()),
+        new Case(
+            "one of two standbys is gone",
+            seen(three(DOWN, Duration.ZERO)),
+            Map.of("orders/standby-away", "Standby unavailable: orders-2")),
+        new Case(
+            "a standby is behind",
+            seen(three(STREAMING, Duration.ofHours(24))),
+            Map.of("orders/lag", "The standby orders-3 is 24 h behind")),
+        new Case(
+            "a standby catches up in a region that was emptied",
+            seen(Set.of("c"), three(STREAMING, Duration.ofHours(24))),
+            Map.of()),
+        new Case(
+            "commits would be held up, which is less than what bars one of the standbys",
+            seen(
+                found(
+                    finding("replay-paused", Severity.FORBIDS_BOTH, "orders-2"),
+                    finding("commits-would-wait", Severity.HOLDS_WRITES_UP, null))),
+            Map.of("orders/not-ready", "Not ready for failover. It is commits-would-wait.")),
+        new Case(
+            "only one of the standbys is barred, and a certificate ends",
+            seen(
+                found(
+                    finding("replay-paused", Severity.FORBIDS_BOTH, "orders-2"),
+                    finding("certificate-ends", Severity.WORTH_KNOWING, "orders-2"))),
+            Map.of("orders/certificate-ends", "It is certificate-ends.")),
+        new Case(
+            "automatic failover is paused",
+            seen(
+                found(
+                    new ClusterAlertFacts(Fleets.paused(WELL.view()), null, List.of()),
+                    finding("paused", Severity.FORBIDS_BOTH, null))),
+            Map.of("orders/paused", "Automatic failover is paused")),
+        new Case(
+            "a region is lost",
+            seen(
+                cluster("billing", DEGRADED, PRIMARY, DOWN),
+                cluster("orders", DEGRADED, PRIMARY, DOWN)),
+            Map.of(
+                "billing/no-standby",
+                "No standby is streaming: billing-2 unavailable",
+                "orders/no-standby",
+                "No standby is streaming: orders-2 unavailable",
+                "region b/region-lost",
+                "Region b is unavailable. Affected clusters (2): billing, orders")),
+        new Case(
+            "a region is lost, and on one of its servers somebody works",
+            seen(
+                cluster("billing", DEGRADED, PRIMARY, DOWN),
+                cluster("orders", DEGRADED, PRIMARY, DOWN),
+                worked("mail")),
+            Map.of(
+                "billing/no-standby",
+                "No standby is streaming: billing-2 unavailable",
+                "orders/no-standby",
+                "No standby is streaming: orders-2 unavailable",
+                "region b/region-lost",
+                "Region b is unavailable. Affected clusters (3): billing, mail, orders")),
+        new Case(
+            "somebody works on all but one server of a region",
+            seen(cluster("billing", DEGRADED, PRIMARY, DOWN), worked("mail"), worked("orders")),
+            Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
+        new Case(
+            "a region was emptied and switched off",
+            seen(
+                Set.of("b"),
+                three(DOWN, Duration.ZERO),
+                cluster("billing", DEGRADED, PRIMARY, DOWN)),
+            Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
+        new Case(
+            "who sees nobody knows of no region that it is lost",
+            seen(
+                cluster("billing", PRIMARY_DEAD, DOWN, DOWN),
+                cluster("orders", PRIMARY_DEAD, DOWN, DOWN)),
+            Map.of()),
+        new Case(
+            "the program itself",
+            new AlertFacts(
+                Fleets.SINCE,
+                List.of(),
+                List.of(
+                    new RunningInstance(
+                        "two",
+                        new UUID(0, 2),
+                        false,
+                        Fleets.SINCE,
+                        Duration.ofMinutes(1),
+                        false,
+                        null)),
+                new MassFailure(4, 5, Duration.ZERO, "everywhere"),
+                false,
+                false,
+                List.of(PAGER),
+                List.of(),
+                List.of(),
+                Set.of()),
+            Map.of(
+                "observer two/observer-lost",
+                "Failover Dashboard instance two is unresponsive",
+                "fleet/storm-brake",
+                "The mass-failover circuit breaker has suspended automatic failover: 4 of 5 clusters are failing at once, everywhere",
+                "channel pager/not-told",
+                "Delivery to channel pager is failing. The receiver returned HTTP 401",
+                "fleet/redis-away",
+                "Redis is unavailable",
+                "fleet/history-not-written",
+                "History cannot be written to the control database")));
+  }
+
+  @Test
+  void whoCouldApproveALossIsToldAtOnceWhateverRegionIsLost() {
+    Operation order =
+        new Operation(
+            new UUID(0, 3),
+            "orders",
+            Operation.Kind.FAILOVER,
+            Operation.State.AWAITS_APPROVAL,
+            null,
+            List.of("loss"),
+            "shops have to sell",
+            Actor.person("ann"),
+            Fleets.SINCE,
+            Fleets.SINCE,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            List.of(),
+            new Operation.Approval(
+                Fleets.SINCE.plusSeconds(600), 2048L, "2.0 kB may be lost", null, null, null));
+    AlertFacts seen =
+        new AlertFacts(
+            Fleets.SINCE,
+            List.of(WELL),
+            List.of(),
+            null,
+            true,
+            true,
+            List.of(),
+            List.of(order),
+            List.of(),
+            Set.of());
+
+    assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(seen))
+        .containsExactly(
+            new AlertMatch(
+                "orders",
+                "orders",
+                null,
+                List.of("team:shop"),
+                "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost"));
+    assertThat(AlertRules.URGENT).contains("approval-waits");
+  }
+
+  @Test
+  void aSwitchoverThatDidNotTakePlaceIsTold() {
+    ScheduledSwitchover missed = appointment(ScheduledSwitchover.State.CALLED_OFF, 900);
+    Instant now = Fleets.SINCE.plusSeconds(1_000);
+    AlertFacts seen =
+        new AlertFacts(
+            Fleets.SINCE,
+            List.of(WELL),
+            List.of(),
+            null,
+            true,
+            true,
+            List.of(),
+            List.of(),
+            AlertFacts.calledOff(List.of(missed), now),
+            Set.of());
+
+    assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(seen))
+        .extracting(AlertMatch::summary)
+        .containsExactly(
+            "The switchover scheduled for 20 Dec 03:00 UTC did not run: its window is over: orders-2 lags");
+    assertThat(AlertFacts.calledOff(List.of(missed), now.plusSeconds(3_600))).isEmpty();
+    assertThat(
+            AlertFacts.calledOff(
+                List.of(appointment(ScheduledSwitchover.State.TO_COME, null), missed), now))
+        .isEmpty();
+    assertThat(AlertFacts.calledOff(List.of(appointment(ScheduledSwitchover.State.CALLED_OFF, -60)), now))
+        .as("by somebody, ahead of its time")
+        .isEmpty();
+  }
+
+  private static ScheduledSwitchover appointment(ScheduledSwitchover.State state, @Nullable Integer endedAfter) {
+    return new ScheduledSwitchover(
+        new UUID(0, 4),
+        "orders",
+        state,
+        null,
+        "a new kernel",
+        Actor.person("ann"),
+        Fleets.SINCE.minusSeconds(3_600),
+        Fleets.SINCE,
+        Fleets.SINCE.plusSeconds(900),
+        endedAfter == null ? null : Fleets.SINCE.plusSeconds(endedAfter),
+        "its window is over: orders-2 lags",
+        null,
+        null);
+  }
+
+  /** After the loss of its region: that message says enough. */
+  @Test
+  void notReadyBelongsToTheLostRegionOfAStandby() {
+    Finding barred = finding("replay-paused", Severity.FORBIDS_BOTH, null);
+    ClusterAlertFacts orders = found(cluster("orders", DEGRADED, PRIMARY, DOWN), barred);
+    ClusterAlertFacts billing = found(cluster("billing", DEGRADED, PRIMARY, DOWN), barred);
+    Function<AlertFacts, Stream<AlertMatch>> notReady = AlertScopeValidator.kind("not-ready").hits();
+
+    assertThat(notReady.apply(seen(orders, billing))).extracting(AlertMatch::region).containsOnly("b");
+    assertThat(notReady.apply(seen(orders, found(barred))))
+        .as("whoever is told of the primary's region hears of it")
+        .extracting(AlertMatch::region)
+        .containsOnly("a");
+  }
+
+  private static Incident actsAt(Instant at) {
+    Incident blocked = incident("orders", Incident.State.BLOCKED, null, BLOCKED);
+    return new Incident(
+        blocked.id(),
+        blocked.cluster(),
+        blocked.kind(),
+        blocked.state(),
+        blocked.startedAt(),
+        null,
+        blocked.oldPrimary(),
+        null,
+        null,
+        null,
+        blocked.phases(),
+        null,
+        at,
+        null,
+        null);
+  }
+
+  private static ClusterAlertFacts found(Finding... findings) {
+    return found(WELL, findings);
+  }
+
+  private static ClusterAlertFacts found(ClusterAlertFacts cluster, Finding... findings) {
+    return new ClusterAlertFacts(
+        cluster.view(),
+        new Readiness(Fleets.SINCE, 0, "orders-1", false, List.of(findings)),
+        List.of());
+  }
+
+  /** Its standby is switched off for that. */
+  private static ClusterAlertFacts worked(String name) {
+    return cluster(
+        name, DEGRADED, node(name, 1, "a", PRIMARY, null), Fleets.switchedOff(name, 2, "b"));
+  }
+
+  @Test
+  void aRegionIsInDoubtOnceMostServersThatNobodyWorksOnAreSilent() {
+    ClusterView billing = cluster("billing", DEGRADED, PRIMARY, DOWN).view();
+    ClusterView orders = cluster("orders", DEGRADED, PRIMARY, DOWN).view();
+    ClusterView mail = worked("mail").view();
+    ClusterView shop = worked("shop").view();
+
+    assertThat(AlertRules.failingRegions(List.of(billing, mail))).isEmpty();
+    assertThat(AlertRules.failingRegions(List.of(billing, orders, mail, shop))).containsExactly("b");
+  }
+
+  private static Finding finding(String check, Severity severity, @Nullable String node) {
+    return new Finding(check, severity, node, "It is " + check + ".", "Mend it.", null);
+  }
+
+  private static Incident as(Incident.Kind kind, @Nullable Long lost, Incident incident) {
+    return new Incident(
+        incident.id(),
+        incident.cluster(),
+        kind,
+        incident.state(),
+        incident.startedAt(),
+        incident.endedAt(),
+        incident.oldPrimary(),
+        incident.newPrimary(),
+        incident.rtoMs(),
+        lost,
+        incident.phases());
+  }
+
+  private static ClusterAlertFacts three(
+      org.failoverdashboard.monitoring.api.views.NodeState second, Duration lag) {
+    NodeView[] nodes = {
+      node("orders", 1, "a", PRIMARY, null),
+      node("orders", 2, "b", second, Duration.ZERO),
+      node("orders", 3, "c", STREAMING, lag)
+    };
+    return cluster("orders", DEGRADED, nodes);
+  }
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  void whatSomebodyHasToKnowIsFound(Case one) {
+    Map<String, String> found = new TreeMap<>();
+    for (AlertRule kind : AlertRules.ROWS) {
+      kind.hits()
+          .apply(one.seen())
+          .forEach(alertMatch -> found.put(alertMatch.subject() + "/" + kind.id(), alertMatch.summary()));
+    }
+
+    assertThat(found).isEqualTo(one.told());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"90, 30, false", "91, 30, true", "20, 1, false", "22, 1, true"})
+  void slowerThanUsualIsThreeTimesAsMuchAndMoreThanAnybodyMisses(
+      long now, long usual, boolean told) {
+    NodeView slow = Fleets.answering(WELL.view().nodes().getFirst(), Duration.ofMillis(now));
+    ClusterAlertFacts watched =
+        new ClusterAlertFacts(
+            WELL.view().with(List.of(slow)),
+            null,
+            List.of(),
+            new LatencyBaseline(Duration.ofMillis(usual), null),
+            Duration.ofMillis(400));
+
+    assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(seen(watched)).toList())
+        .hasSize(told ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HEALTHY, 90, 30, false",
+    "HEALTHY, 91, 30, true",
+    "HEALTHY, 20, 1, false",
+    "COMMITS_STALLED, 3000, 30, false",
+    "HEALTHY, , 30, false"
+  })
+  void slowerCommitsThanUsualAreTold(
+      Diagnosis.Kind kind, @Nullable Long now, long usual, boolean told) {
+    ClusterAlertFacts watched =
+        new ClusterAlertFacts(
+            since(Fleets.SINCE.minusSeconds(60), kind),
+            null,
+            List.of(),
+            new LatencyBaseline(Duration.ofSeconds(1), Duration.ofMillis(usual)),
+            now == null ? null : Duration.ofMillis(now));
+
+    assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(seen(watched)).map(AlertMatch::summary))
+        .isEqualTo(
+            told ? List.of("Commits take more than three times their usual 30 ms") : List.of());
+  }
+
+  /** A stall is told as such once it lasts; until then it is one of many slow commits. */
+  @ParameterizedTest
+  @CsvSource({
+    "HEALTHY, 300, 0, false",
+    "DEGRADED, 501, 0, true",
+    "COMMITS_STALLED, 3000, 9, true",
+    "COMMITS_STALLED, 3000, 10, false"
+  })
+  void slowCommitsAreSlowerThanAnyOceanIsWide(
+      Diagnosis.Kind kind, long commit, int stalledSeconds, boolean told) {
+    ClusterView view = since(Fleets.SINCE.minusSeconds(stalledSeconds), kind);
+    ClusterAlertFacts watched =
+        new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commit));
+
+    assertThat(AlertScopeValidator.kind("slow-commits").hits().apply(seen(watched)).map(AlertMatch::summary))
+        .isEqualTo(told ? List.of("Commits take more than 500 ms") : List.of());
+  }
+
+  private static ClusterView since(Instant since, Diagnosis.Kind kind) {
+    ClusterView view = cluster("orders", kind, node("orders", 1, "a", PRIMARY, null)).view();
+    return new ClusterView(
+        view.id(),
+        view.name(),
+        view.term(),
+        view.primary(),
+        view.diagnosis(),
+        false,
+        List.of(),
+        view.nodes(),
+        since);
+  }
+
+  @Test
+  void idsAreUnique() {
+    assertThat(AlertRules.ROWS).extracting(AlertRule::id).doesNotHaveDuplicates();
+  }
+}

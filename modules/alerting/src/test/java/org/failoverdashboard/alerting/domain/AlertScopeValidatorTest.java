@@ -1,0 +1,53 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.AlertScope;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.junit.jupiter.api.Test;
+
+class AlertScopeValidatorTest {
+  private static final Set<String> CHANNELS = Set.of("chat");
+
+  @Test
+  void eachMistakeIsSaidWhereItStands() {
+    AlertScope wrong =
+        new AlertScope(
+            List.of("a\0"),
+            List.of(),
+            List.of(),
+            List.of("primary-lost", "fire"),
+            List.of("LOUD"),
+            List.of("observer two", "a\0"));
+    List<AlertRoute> routes =
+        List.of(
+            new AlertRoute(null, List.of("chat"), false, null),
+            new AlertRoute(wrong, List.of("pager"), false, 0));
+
+    assertThatThrownBy(() -> AlertScopeValidator.routes(routes, CHANNELS))
+        .isInstanceOfSatisfying(
+            InvalidInputException.class,
+            refused ->
+                assertThat(refused.violations())
+                    .extracting(InvalidInputException.Violation::field)
+                    .containsExactly(
+                        "[1].matching.clusters",
+                        "[1].matching.kinds",
+                        "[1].matching.severities",
+                        "[1].matching.subjects",
+                        "[1].channels",
+                        "[1].repeat_minutes"));
+  }
+
+  @Test
+  void whatIsRightStays() {
+    List<AlertRoute> routes = List.of(new AlertRoute(AlertScope.ALL, List.of("chat"), true, 60));
+
+    assertThat(AlertScopeValidator.routes(routes, CHANNELS)).isEqualTo(routes);
+    assertThat(AlertScopeValidator.silenced(null)).isEqualTo(AlertScope.ALL);
+  }
+}

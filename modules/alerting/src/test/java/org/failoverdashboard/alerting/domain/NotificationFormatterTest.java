@@ -1,0 +1,119 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.alerting.domain.Notification.Occasion;
+import org.junit.jupiter.api.Test;
+
+class NotificationFormatterTest {
+  private static final String SUMMARY = "<!channel> *a* & [b](c)";
+  private static final Alert ALERT =
+      new Alert(
+          new UUID(0, 1),
+          "orders",
+          "lag",
+          Severity.WARNING,
+          SUMMARY,
+          "orders",
+          "eu-west-1",
+          List.of(),
+          Fleets.SINCE,
+          null,
+          null,
+          List.of());
+
+  private final NotificationFormatter bodies = new NotificationFormatter("https://db.example.com");
+
+  /** Slack reads commands between less and greater, and nothing else in what is no mrkdwn. */
+  @Test
+  void escapesSlackMarkup() {
+    JsonNode body = body(ChannelType.SLACK, Occasion.BEGUN);
+
+    assertThat(body.path("text").asText())
+        .isEqualTo("Warning: orders: &lt;!channel&gt; *a* &amp; [b](c)");
+    assertThat(body.path("mrkdwn").asBoolean(true)).isFalse();
+    JsonNode attachment = body.path("attachments").path(0);
+    assertThat(attachment.path("text").asText())
+        .contains("&lt;!channel&gt;")
+        .contains("long queries");
+    assertThat(attachment.path("mrkdwn_in").isArray()).isTrue();
+    assertThat(attachment.path("title_link").asText())
+        .isEqualTo("https://db.example.com/clusters/orders");
+  }
+
+  @Test
+  void sendsPlainTextToTeams() {
+    JsonNode body = body(ChannelType.TEAMS, Occasion.OVER);
+
+    assertThat(body.path("type").asText()).isEqualTo("message");
+    JsonNode attachment = body.path("attachments").path(0);
+    assertThat(attachment.path("contentType").asText())
+        .isEqualTo("application/vnd.microsoft.card.adaptive");
+    JsonNode first = attachment.path("content").path("body").path(0);
+    assertThat(first.path("type").asText()).isEqualTo("RichTextBlock");
+    assertThat(first.path("inlines").path(0).path("text").asText())
+        .isEqualTo("Resolved: orders: " + SUMMARY);
+  }
+
+  @Test
+  void resolvesPagerDutyEventWithSameDedupKey() {
+    JsonNode begun = body(ChannelType.PAGERDUTY, Occasion.BEGUN);
+    JsonNode inHand = body(ChannelType.PAGERDUTY, Occasion.IN_HAND);
+    JsonNode over = body(ChannelType.PAGERDUTY, Occasion.OVER);
+
+    assertThat(begun.path("event_action").asText()).isEqualTo("trigger");
+    assertThat(begun.path("payload").path("severity").asText()).isEqualTo("warning");
+    assertThat(begun.path("payload").path("source").asText()).isEqualTo("orders");
+    assertThat(begun.path("routing_key").asText()).isEqualTo("key");
+    assertThat(inHand.path("event_action").asText()).isEqualTo("acknowledge");
+    assertThat(inHand.path("dedup_key")).isEqualTo(begun.path("dedup_key"));
+    assertThat(over.path("event_action").asText()).isEqualTo("resolve");
+    assertThat(over.path("dedup_key")).isEqualTo(begun.path("dedup_key"));
+    assertThat(NotificationFormatter.truncate("x".repeat(2_000), 1_024)).hasSize(1_024);
+  }
+
+  @Test
+  void headlineShowsMostUrgentAlert() {
+    Alert lost = Fleets.alert("billing", "primary-lost", Severity.CRITICAL, 9);
+
+    assertThat(new Notification(new UUID(0, 7), Occasion.BEGUN, List.of(ALERT, lost)).headline())
+        .isEqualTo("Critical: billing: It is so (and 1 more)");
+  }
+
+  @Test
+  void identifiesAlertmanagerAlertByLabels() {
+    JsonNode alert = body(ChannelType.ALERTMANAGER, Occasion.STILL_OPEN).path(0);
+
+    assertThat(alert.path("labels"))
+        .hasToString(
+            "{\"alertname\":\"lag\",\"severity\":\"warning\",\"subject\":\"orders\","
+                + "\"cluster\":\"orders\",\"region\":\"eu-west-1\"}");
+    assertThat(alert.path("startsAt").asText()).isEqualTo("2026-12-20T03:00:00Z");
+    assertThat(alert.path("endsAt").asText()).isEqualTo("2026-12-20T03:04:00Z");
+  }
+
+  @Test
+  void webhookUsesAlertmanagerFormat() {
+    JsonNode body = body(ChannelType.WEBHOOK, Occasion.BEGUN);
+
+    assertThat(body.path("version").asText()).isEqualTo("4");
+    assertThat(body.path("status").asText()).isEqualTo("firing");
+    assertThat(body.path("receiver").asText()).isEqualTo("here");
+    assertThat(body.path("commonLabels").path("cluster").asText()).isEqualTo("orders");
+    assertThat(body.path("alerts").path(0).path("endsAt").asText())
+        .isEqualTo("0001-01-01T00:00:00Z");
+  }
+
+  private JsonNode body(ChannelType type, Occasion occasion) {
+    Notification notification = new Notification(new UUID(0, 7), occasion, List.of(ALERT));
+    ChannelTarget target = new ChannelTarget(type, "https://example.com", "key", "", "", List.of());
+    return new JsonMapper().valueToTree(bodies.of(notification, target, "here", Fleets.SINCE));
+  }
+}

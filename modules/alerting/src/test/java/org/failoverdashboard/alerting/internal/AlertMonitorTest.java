@@ -1,0 +1,101 @@
+package org.failoverdashboard.alerting.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.lang.reflect.Proxy;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.domain.Fleets;
+import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.CircuitBreakerState;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.lab.fixture.ReadyDatabase;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+
+class AlertMonitorTest {
+  /**
+   * By these alone it is noticed that a primary is slower than on other days. An open alert would
+   * be over at the turn of an hour in which nobody can read what is usual.
+   */
+  @Test
+  void ofEachPrimaryItIsKnownHowFastItIsAndUsuallyWas() {
+    ClusterView orders = Fleets.view("orders");
+    LatencyBaseline latencyBaseline = new LatencyBaseline(Duration.ofMillis(20), Duration.ofMillis(30));
+    Duration commit = Duration.ofMillis(400);
+    Queue<Map<?, ?>> days =
+        new ArrayDeque<>(List.of(Map.of(orders.nodes().getFirst().id(), latencyBaseline)));
+    ManualTime time = new ManualTime();
+    AlertMonitor watch =
+        new AlertMonitor(
+            asked(LiveClusterViews.class, () -> List.of(orders)),
+            asked(MonitoringService.class, () -> Optional.of(commit)),
+            asked(ReadinessService.class, Optional::empty),
+            asked(IncidentService.class, List::of),
+            asked(
+                ChartService.class,
+                () ->
+                    Optional.<Object>ofNullable(days.poll())
+                        .orElseThrow(() -> new HistoryUnavailableException(new SQLException()))),
+            List::of,
+            asked(CircuitBreakerService.class, () -> new CircuitBreakerState("one", true, null)),
+            asked(ApprovalService.class, List::of),
+            asked(SwitchoverScheduler.class, List::of),
+            asked(RegionMoveService.class, Set::of),
+            () -> true,
+            () -> new EventBacklog.Status(true, 0, 0, 0, 0),
+            unused(time),
+            asked(ChannelService.class, List::of),
+            time);
+
+    for (int hour = 0; hour < 2; hour++) {
+      assertThat(watch.collectFacts(List.of()).clusters())
+          .containsExactly(new ClusterAlertFacts(orders, null, List.of(), latencyBaseline, commit));
+      time.pass(Duration.ofHours(1));
+    }
+  }
+
+  /** Gives the same answer to whatever it is asked. */
+  private static <T> T asked(Class<T> type, Supplier<Object> answer) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> answer.get()));
+  }
+
+  private static StoredAlerts unused(ManualTime time) {
+    String key = Base64.getEncoder().encodeToString(new byte[32]);
+    return new StoredAlerts(
+        new AlertTransactions(new PGSimpleDataSource(), new ReadyDatabase()),
+        new ChannelRows(new JsonMapper(), SecretTools.cipher(key, null)),
+        List::of,
+        (_, _) -> {},
+        (_, _) -> {},
+        () -> new UUID(0, 0),
+        time);
+  }
+}

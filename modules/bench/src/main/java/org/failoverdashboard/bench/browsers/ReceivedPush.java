@@ -1,0 +1,55 @@
+package org.failoverdashboard.bench.browsers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One pushed message.
+ *
+ * @param atMicros when what it tells was committed in the instance, in µs since 1970
+ * @param body all of it
+ */
+public record ReceivedPush(String type, long seq, long atMicros, JsonNode body) {
+  private static final Set<String> UNNUMBERED = Set.of("pulse", "numbers", "resumed", "part");
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /** Whether it has a number of its own: what is sent without one is said again anyway. */
+  boolean numbered() {
+    return !UNNUMBERED.contains(type);
+  }
+
+  /** The messages of one frame, in their order. */
+  static List<ReceivedPush> of(byte[] text, int from, int length) {
+    try {
+      JsonNode frame = JSON.readTree(text, from, length);
+      List<ReceivedPush> all = new ArrayList<>();
+      if (frame.isArray()) {
+        frame.forEach(message -> all.add(of(message)));
+      } else {
+        all.add(of(frame));
+      }
+      return all;
+    } catch (IOException e) {
+      throw new UncheckedIOException("The pushed message is not valid JSON", e);
+    }
+  }
+
+  private static ReceivedPush of(JsonNode message) {
+    return new ReceivedPush(
+        message.path("type").asText(),
+        message.path("seq").asLong(),
+        micros(message.path("at").asText()),
+        message);
+  }
+
+  static long micros(String instant) {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(instant));
+  }
+}

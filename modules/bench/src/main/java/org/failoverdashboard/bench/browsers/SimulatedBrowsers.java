@@ -1,0 +1,170 @@
+package org.failoverdashboard.bench.browsers;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.jspecify.annotations.Nullable;
+
+/** Many browsers with an open WebSocket each, in this JVM. */
+public final class SimulatedBrowsers implements AutoCloseable {
+  private static final int LOOPS = 2;
+  private static final int OPENED_AT_ONCE = 16;
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  private final BrowserSession door;
+  private final CommandContext commandContext;
+  private final List<SocketLoop> loops = new ArrayList<>();
+
+  /** Of those that are read in full: it takes long enough for others to wait behind it. */
+  private final SocketLoop readers;
+
+  private final List<BrowserSocket> listeners = new ArrayList<>();
+  private int next;
+
+  public SimulatedBrowsers(BrowserSession door, CommandContext commandContext) {
+    this.door = door;
+    this.commandContext = commandContext;
+    for (int i = 0; i < LOOPS; i++) {
+      loops.add(SocketLoop.start("browsers-" + i, commandContext.time()));
+    }
+    readers = SocketLoop.start("readers", commandContext.time());
+  }
+
+  /** Opens that many and waits until each got its snapshot. */
+  public void open(int count) {
+    List<CompletableFuture<BrowserSocket>> opening = new ArrayList<>();
+    try (ExecutorService threads =
+        Executors.newFixedThreadPool(OPENED_AT_ONCE, Thread.ofVirtual().factory())) {
+      for (int i = 0; i < count; i++) {
+        SocketLoop loop = loops.get(next++ % LOOPS);
+        opening.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), threads));
+      }
+    }
+    opening.forEach(one -> listeners.add(one.join()));
+    awaitJoined();
+  }
+
+  /**
+   * Opens one more, which does not count in {@link #restart}.
+   *
+   * @param reader is told of every message and when it came, in µs since 1970; on another thread
+   * @param receiveBuffer of its socket in bytes; 0 for what the system gives
+   */
+  public Member openOne(BiConsumer<ReceivedPush, Long> reader, int receiveBuffer) {
+    BrowserSocket listener = open(readers, reader, receiveBuffer);
+    listeners.add(listener);
+    awaitJoined();
+    return new Member(listener, readers);
+  }
+
+  /** One of them that can be told not to read. */
+  public record Member(BrowserSocket listener, SocketLoop loop) {
+    public void reads(boolean reads) {
+      loop.reads(listener, reads);
+    }
+  }
+
+  /** What all that {@link #open} has opened received since the last call. */
+  public FrameCounts restart() {
+    List<CompletableFuture<FrameCounts>> tallies = loops.stream().map(SocketLoop::restart).toList();
+    FrameCounts all = new FrameCounts();
+    tallies.forEach(tally -> all.add(tally.join()));
+    return all;
+  }
+
+  /** How many the server has ended. */
+  public long closed() {
+    return listeners.stream().filter(BrowserSocket::isClosed).count();
+  }
+
+  private void awaitJoined() {
+    BooleanSupplier joined =
+        () -> listeners.stream().allMatch(it -> it.hasJoined() || it.isClosed());
+    if (!commandContext.await(LIMIT, Duration.ofMillis(20), joined)) {
+      throw new LauncherException("Not every WebSocket got its snapshot within 3 min.");
+    }
+    if (closed() > 0) {
+      String why =
+          listeners.stream()
+              .map(BrowserSocket::whyClosed)
+              .filter(Objects::nonNull)
+              .distinct()
+              .collect(Collectors.joining(", "));
+      throw new LauncherException(
+          closed() + " WebSockets were closed immediately by the server: " + why);
+    }
+  }
+
+  private BrowserSocket open(
+      SocketLoop loop, @Nullable BiConsumer<ReceivedPush, Long> reader, int receiveBuffer) {
+    try {
+      SocketChannel channel = SocketChannel.open();
+      if (receiveBuffer > 0) {
+        channel.setOption(StandardSocketOptions.SO_RCVBUF, receiveBuffer);
+      }
+      channel.connect(new InetSocketAddress(door.program().getHost(), door.program().getPort()));
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      channel.write(ByteBuffer.wrap(handshake().getBytes(StandardCharsets.US_ASCII)));
+      ByteBuffer begun = answer(channel);
+      BrowserSocket listener = new BrowserSocket(loop, channel, reader);
+      loop.add(listener, begun);
+      return listener;
+    } catch (IOException e) {
+      throw new LauncherException("Cannot open a WebSocket: " + e.getMessage(), e);
+    }
+  }
+
+  /** As a browser's: what comes with a cookie and names no origin is refused. */
+  private String handshake() {
+    return """
+    GET /ws/v1/live HTTP/1.1\r
+    Host: %s\r
+    Upgrade: websocket\r
+    Connection: Upgrade\r
+    Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+    Sec-WebSocket-Version: 13\r
+    Sec-WebSocket-Protocol: failover.packed.v1\r
+    Origin: %s\r
+    Cookie: %s\r
+    \r
+    """
+        .formatted(door.program().getAuthority(), door.program(), door.cookie());
+  }
+
+  /** Reads the answer's head; returns what came behind it. */
+  private static ByteBuffer answer(SocketChannel channel) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(8_192);
+    while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
+      String soFar = new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
+      int end = soFar.indexOf("\r\n\r\n");
+      if (end >= 0) {
+        if (!soFar.startsWith("HTTP/1.1 101")) {
+          throw new IOException("unexpected response: " + soFar.lines().findFirst().orElse(""));
+        }
+        return buffer.flip().position(end + 4);
+      }
+    }
+    throw new IOException("the response is not HTTP");
+  }
+
+  @Override
+  public void close() {
+    loops.forEach(SocketLoop::close);
+    readers.close();
+  }
+}

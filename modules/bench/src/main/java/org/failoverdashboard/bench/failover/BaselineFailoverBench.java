@@ -1,0 +1,95 @@
+package org.failoverdashboard.bench.failover;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.lab.BaselineFailover;
+import org.failoverdashboard.lab.BaselineFailover.Moments;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.StateDirectory;
+
+/**
+ * Measures a minimal failover for {@code ./failover bench floor}. It is the baseline for {@code
+ * bench failover}, because machines differ tenfold.
+ */
+public final class BaselineFailoverBench {
+  private static final Duration CALM = Duration.ofSeconds(2);
+  private static final String ROW = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
+
+  /**
+   * As it is written.
+   *
+   * @param walSegmentMb size of a WAL segment in MiB
+   */
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  record Result(boolean proxies, int walSegmentMb, List<Moments> runs) {}
+
+  private BaselineFailoverBench() {}
+
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed =
+        CliArguments.parse(arguments, Set.of("runs", "proxies", "set", "wal-segment-mb"));
+    int runs = parsed.count("runs", 20);
+    Path directory = StateDirectory.of(commandContext.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    LabSpec spec =
+        LabSpec.synchronous("bare", directory.resolve("bare"), FailoverBench.REGIONS)
+            .walSegmentsOf(parsed.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES))
+            .with(parsed.settings("set"));
+    LabSpec networked = parsed.isOn("proxies", false) ? spec : spec.withoutProxies();
+    LabCluster cluster = LabCluster.start(networked, commandContext.time());
+    ShutdownHook.register("end-bench", cluster::close);
+    List<Moments> all = new ArrayList<>();
+    for (int number = 1; number <= runs; number++) {
+      commandContext.pause(CALM);
+      all.add(oneRun(cluster, commandContext));
+    }
+    commandContext.console().print(table(all));
+    Path file = commandContext.repository().resolve("target/bench/floor.json");
+    ResultFile.write(file, new Result(networked.proxied(), networked.walSegmentMegabytes(), all));
+    commandContext.console().print("Written to " + file);
+  }
+
+  private static Moments oneRun(LabCluster cluster, CommandContext commandContext) {
+    try {
+      return new BaselineFailover(cluster, commandContext.time()).run();
+    } catch (SQLException e) {
+      throw new LauncherException("A bare failover failed: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LauncherException("Interrupted while measuring", e);
+    }
+  }
+
+  private static String table(List<Moments> all) {
+    return all.size()
+        + " minimal failovers\n"
+        + String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max")
+        + row("fault to detected", all, Moments::detected)
+        + row("fault to promoted", all, Moments::promoted)
+        + row("fault to first commit acknowledged", all, Moments::written);
+  }
+
+  private static String row(String name, List<Moments> all, ToDoubleFunction<Moments> figure) {
+    double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
+    return String.format(
+        ROW,
+        name,
+        sorted[0],
+        FailoverBenchResult.percentile(sorted, 0.5),
+        FailoverBenchResult.percentile(sorted, 0.95),
+        sorted[sorted.length - 1]);
+  }
+}

@@ -1,0 +1,99 @@
+package org.failoverdashboard.bench.failover;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import org.failoverdashboard.bench.ResultFile;
+
+/**
+ * What {@code bench failover} measured.
+ *
+ * @param sync whether a commit waits for one standby
+ * @param latency whether the regions are as far apart as in the demo
+ * @param proxies whether they stand between the servers and everybody
+ * @param walSegmentMb size of a WAL segment in MiB
+ * @param pg version of the servers
+ */
+@JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+public record FailoverBenchResult(
+    String scenario,
+    String sync,
+    String latency,
+    String proxies,
+    int walSegmentMb,
+    String pg,
+    List<Run> runs) {
+  private static final String ROW = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
+  private static final List<String> PHASES =
+      List.of("confirmed", "fenced", "promoted", "writable", "published", "streaming_again");
+
+  /**
+   * What one failover took, in ms.
+   *
+   * @param rtoMs from the last commit acknowledged before the blow to the first one after it
+   * @param detectMs from the blow until the program had confirmed that the primary is dead; NaN for
+   *     a switchover
+   * @param promoteMs from there until a standby had left recovery; NaN for a switchover
+   * @param lostRows acknowledged rows, to whatever client, that the new primary does not have
+   * @param lateCommits what the old primary acknowledged after the new one had acknowledged its
+   *     first; more than none means that two nodes accepted writes at once
+   * @param phasesMs when each phase of the incident was reached, since its suspicion
+   */
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  record Run(
+      double rtoMs,
+      double detectMs,
+      double promoteMs,
+      int lostRows,
+      int lateCommits,
+      Map<String, Double> phasesMs) {
+
+    String line(int number) {
+      return "run %2d: RTO %.1f ms, detected after %.1f ms, promoted in %.1f ms, %d rows lost, %d late commits"
+          .formatted(number, rtoMs, detectMs, promoteMs, lostRows, lateCommits);
+    }
+  }
+
+  void write(Path file) {
+    ResultFile.write(file, this);
+  }
+
+  /** Minimum, median, 95th percentile and maximum of each figure. */
+  String table() {
+    StringBuilder table = new StringBuilder();
+    table.append(String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max"));
+    append(table, "RTO: last to first commit", Run::rtoMs);
+    append(table, "detection: fault to confirmed", Run::detectMs);
+    append(table, "promotion: confirmed to promoted", Run::promoteMs);
+    for (String phase : PHASES) {
+      append(table, "suspected to " + phase, run -> run.phasesMs().getOrDefault(phase, Double.NaN));
+    }
+    long lost = runs.stream().mapToLong(Run::lostRows).sum();
+    long late = runs.stream().mapToLong(Run::lateCommits).sum();
+    table.append("acknowledged rows lost in ").append(runs.size()).append(" runs: ").append(lost);
+    table.append(", acknowledged by two nodes at once: ").append(late);
+    return table.toString();
+  }
+
+  private void append(StringBuilder table, String name, ToDoubleFunction<Run> figure) {
+    double[] sorted = runs.stream().mapToDouble(figure).filter(Double::isFinite).sorted().toArray();
+    if (sorted.length > 0) {
+      table.append(
+          String.format(
+              ROW,
+              name,
+              sorted[0],
+              percentile(sorted, 0.5),
+              percentile(sorted, 0.95),
+              sorted[sorted.length - 1]));
+    }
+  }
+
+  /** The smallest value that at least this share of all values does not exceed. */
+  public static double percentile(double[] sorted, double share) {
+    return sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
+  }
+}

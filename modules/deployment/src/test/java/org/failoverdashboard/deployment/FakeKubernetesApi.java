@@ -1,0 +1,91 @@
+package org.failoverdashboard.deployment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A fake Kubernetes API with type validation and optimistic concurrency (kubernetes.io, "API
+ * Concepts").
+ */
+final class FakeKubernetesApi implements AutoCloseable {
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final HttpServer server;
+  private final Map<String, JsonNode> objects = new HashMap<>();
+  private int version;
+
+  FakeKubernetesApi() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::answer);
+    server.start();
+  }
+
+  URI uri() {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+  }
+
+  synchronized JsonNode object(String path) {
+    return objects.getOrDefault(path, JSON.missingNode());
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+
+  private synchronized void answer(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    JsonNode sent = JSON.readTree(exchange.getRequestBody());
+    int status =
+        switch (exchange.getRequestMethod()) {
+          case "GET" -> objects.containsKey(path) ? 200 : 404;
+          case "POST" -> create(path + "/" + sent.at("/metadata/name").asText(), sent);
+          case "PUT" -> replace(path, sent);
+          case "DELETE" -> delete(path, sent.at("/preconditions/resourceVersion"));
+          default -> 405;
+        };
+    byte[] body = object(path).toString().getBytes(UTF_8);
+    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
+  }
+
+  private int create(String path, JsonNode sent) {
+    return objects.containsKey(path) ? 409 : keep(path, sent, 201);
+  }
+
+  private int replace(String path, JsonNode sent) {
+    JsonNode now = object(path);
+    if (!now.at("/metadata/resourceVersion").equals(sent.at("/metadata/resourceVersion"))) {
+      return 409;
+    }
+    // "This field is immutable after creation" (EndpointSlice).
+    return now.path("addressType").equals(sent.path("addressType")) ? keep(path, sent, 200) : 422;
+  }
+
+  private int delete(String path, JsonNode seen) {
+    if (!object(path).at("/metadata/resourceVersion").equals(seen)) {
+      return 409;
+    }
+    objects.remove(path);
+    return 200;
+  }
+
+  private int keep(String path, JsonNode sent, int status) {
+    Manifests.check(sent);
+    ((ObjectNode) sent).withObject("metadata").put("resourceVersion", Integer.toString(++version));
+    objects.put(path, sent);
+    return status;
+  }
+}

@@ -1,0 +1,113 @@
+package org.failoverdashboard.embedded;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
+import java.util.stream.Stream;
+
+/**
+ * Starts every child from one thread that lives as long as the JVM: Linux sends a child its
+ * parent-death signal when the <em>thread</em> that forked it ends.
+ */
+final class ChildProcessLauncher {
+  /** By its path: a service may have none to look for programs. */
+  private static final Optional<Path> SETPRIV =
+      Stream.of("/usr/bin/setpriv", "/bin/setpriv")
+          .map(Path::of)
+          .filter(ChildProcessLauncher::sendsParentDeathSignal)
+          .findFirst();
+
+  /** Those who end children in order, and {@link #killAll}, which waits for them. */
+  private static final Phaser ENDING = new Phaser(1);
+
+  private static final Set<Process> CHILDREN = ConcurrentHashMap.newKeySet();
+  private static final ExecutorService THREAD =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("child-processes").factory());
+
+  static {
+    if (SETPRIV.isEmpty()) {
+      killAllAtEnd();
+    }
+  }
+
+  private ChildProcessLauncher() {}
+
+  /**
+   * Checks for {@code --pdeathsig}, added in util-linux 2.33 and missing in RHEL 8 and Ubuntu
+   * 18.04. Searching the binary is faster than running it.
+   */
+  static boolean sendsParentDeathSignal(Path setpriv) {
+    try {
+      return Files.isExecutable(setpriv)
+          && Files.readString(setpriv, StandardCharsets.ISO_8859_1).contains("--pdeathsig");
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  static void killAllAtEnd() {
+    Runtime.getRuntime().addShutdownHook(new Thread(ChildProcessLauncher::killAll, "end-child-processes"));
+  }
+
+  /** Has children ended in order when this JVM ends; all shutdown hooks run at once. */
+  static void atEnd(String name, Runnable close) {
+    Runnable closing =
+        () -> {
+          try {
+            close.run();
+          } finally {
+            ENDING.arriveAndDeregister();
+          }
+        };
+    ENDING.register();
+    try {
+      Runtime.getRuntime().addShutdownHook(new Thread(closing, name));
+    } catch (IllegalStateException tooLate) {
+      ENDING.arriveAndDeregister();
+      throw tooLate;
+    }
+  }
+
+  /** Starts the command so that it is killed when this JVM ends, as far as the system can. */
+  static Process start(ProcessUser user, ProcessBuilder builder) throws IOException {
+    List<String> command = new ArrayList<>(user.prefix());
+    // After the prefix: a change of user clears the parent-death signal.
+    SETPRIV.ifPresent(
+        program -> command.addAll(List.of(program.toString(), "--pdeathsig", "KILL")));
+    command.addAll(builder.command());
+    builder.command(command);
+    try {
+      return THREAD.submit(() -> register(builder.start())).get();
+    } catch (ExecutionException e) {
+      throw new IOException("cannot start " + builder.command().getFirst(), e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while starting " + builder.command().getFirst(), e);
+    }
+  }
+
+  private static Process register(Process process) {
+    CHILDREN.add(process);
+    process.onExit().thenAccept(CHILDREN::remove);
+    return process;
+  }
+
+  private static void killAll() {
+    ENDING.arriveAndAwaitAdvance();
+    for (Process child : CHILDREN) {
+      child.descendants().forEach(ProcessHandle::destroyForcibly);
+      child.destroyForcibly();
+    }
+  }
+}

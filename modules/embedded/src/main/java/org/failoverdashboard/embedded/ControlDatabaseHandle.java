@@ -1,0 +1,166 @@
+package org.failoverdashboard.embedded;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.SQLException;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.regions.api.network.ServerTls;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * Connects a CLI command to the external or embedded control database. It starts the embedded
+ * server if necessary.
+ */
+public final class ControlDatabaseHandle implements AutoCloseable {
+  private static final String DEFAULT_NAME = ControlDatabaseRoles.DATABASE;
+
+  private final DataSource source;
+  private final @Nullable PostgresServer started;
+
+  private ControlDatabaseHandle(DataSource source, @Nullable PostgresServer started) {
+    this.source = source;
+    this.started = started;
+  }
+
+  /**
+   * @throws EmbeddedServerException when there is none, or it cannot be started
+   */
+  public static ControlDatabaseHandle open(DashboardServerSettings settings, Time time) {
+    if (!settings.hasOwnDatabase()) {
+      return new ControlDatabaseHandle(given(settings), null);
+    }
+    if (!Files.exists(settings.directory().resolve("control").resolve("PG_VERSION"))) {
+      throw new EmbeddedServerException(
+          Reason.NOT_STARTED,
+          "There is no control database in "
+              + settings.directory()
+              + ". Specify the data directory with --data, or an external database with"
+              + " FAILOVER_DB_HOST.");
+    }
+    InstallationSecrets.requireForExistingDatabase(settings);
+    InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
+    PostgresServer server = DashboardServer.database(settings, secrets, time);
+    int running = runningPort(server);
+    if (running > 0) {
+      return new ControlDatabaseHandle(embedded(running, secrets), null);
+    }
+    Platform.refuseRoot(settings.directory());
+    return start(server, ControlDatabaseRoles.RUNTIME, secrets);
+  }
+
+  static ControlDatabaseHandle start(PostgresServer server, String role, InstallationSecrets secrets) {
+    server.start();
+    new ControlDatabaseRoles(server, secrets).prepare();
+    return new ControlDatabaseHandle(embedded(server.port(), role, secrets), server);
+  }
+
+  public DataSource dataSource() {
+    return source;
+  }
+
+  /** Stops the server if it was started for this command. */
+  @Override
+  public void close() {
+    if (started != null) {
+      started.stop(StopMode.FAST);
+    }
+  }
+
+  private static int runningPort(PostgresServer server) {
+    try {
+      return server.portOfAnother().orElse(0);
+    } catch (IOException e) {
+      throw new EmbeddedServerException(
+          Reason.NOT_STARTED, "Cannot read " + server.dataDirectory() + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** To read and to append, which is what tools do with a database that is there. */
+  private static DataSource embedded(int port, InstallationSecrets secrets) {
+    return embedded(port, ControlDatabaseRoles.RUNTIME, secrets);
+  }
+
+  static DataSource embedded(int port, String role, InstallationSecrets secrets) {
+    return source(
+        "127.0.0.1", Integer.toString(port), DEFAULT_NAME, role, secrets.passwordOf(role));
+  }
+
+  private static DataSource given(DashboardServerSettings settings) {
+    return given(settings, givenUser(settings), settings.given("FAILOVER_DB_PASSWORD").orElse(""));
+  }
+
+  static String givenUser(DashboardServerSettings settings) {
+    return settings.given("FAILOVER_DB_USER").orElse(DEFAULT_NAME);
+  }
+
+  /** Connects as the owner role if one is configured, otherwise as the runtime role. */
+  static DataSource givenOwner(DashboardServerSettings settings) {
+    return settings
+        .given("FAILOVER_DB_OWNER_USER")
+        .map(owner ->
+            given(settings, owner, settings.given("FAILOVER_DB_OWNER_PASSWORD").orElse("")))
+        .orElseGet(() -> given(settings));
+  }
+
+  private static DataSource given(DashboardServerSettings settings, String user, String password) {
+    Map<String, String> environment = settings.environment();
+    PGSimpleDataSource source =
+        source(
+            environment.getOrDefault("FAILOVER_DB_HOST", ""),
+            environment.getOrDefault("FAILOVER_DB_PORT", "5432"),
+            environment.getOrDefault("FAILOVER_DB_NAME", DEFAULT_NAME),
+            user,
+            password);
+    // The launcher has checked that it is a number.
+    settings
+        .given("FAILOVER_DB_PREPARE_THRESHOLD")
+        .map(Integer::valueOf)
+        .ifPresent(source::setPrepareThreshold);
+    return encrypted(source, settings);
+  }
+
+  private static DataSource encrypted(PGSimpleDataSource source, DashboardServerSettings settings) {
+    try {
+      ServerTls tls =
+          ServerTls.of(
+              "FAILOVER_DB",
+              settings.given("FAILOVER_DB_TLS"),
+              settings.given("FAILOVER_DB_CA_FILE"));
+      for (Map.Entry<String, String> each : tls.properties().entrySet()) {
+        source.setProperty(each.getKey(), each.getValue());
+      }
+      return source;
+    } catch (IllegalArgumentException | SQLException wrong) {
+      throw new EmbeddedServerException(
+          Reason.NOT_STARTED, String.valueOf(wrong.getMessage()), wrong);
+    }
+  }
+
+  private static PGSimpleDataSource source(
+      String host, String port, String name, String user, String password) {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setServerNames(new String[] {host});
+    source.setPortNumbers(new int[] {portNumber(port)});
+    source.setDatabaseName(name);
+    source.setUser(user);
+    source.setPassword(password);
+    source.setConnectTimeout(5);
+    source.setTcpKeepAlive(true);
+    source.setApplicationName("failover-tool");
+    return source;
+  }
+
+  private static int portNumber(String port) {
+    try {
+      return Integer.parseInt(port);
+    } catch (NumberFormatException e) {
+      throw new EmbeddedServerException(
+          Reason.NOT_STARTED, "FAILOVER_DB_PORT is not a port: " + port, e);
+    }
+  }
+}

@@ -1,0 +1,234 @@
+package org.failoverdashboard.embedded;
+
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a Failover Dashboard instance: Liberty, plus an embedded control database and Redis unless
+ * external ones are configured.
+ */
+public final class DashboardServer implements AutoCloseable {
+  /** For a new control database with its first WAL, Liberty's caches and some logs. */
+  private static final long MEGABYTES = 250;
+
+  /** The number of waits for external dependencies. */
+  private static final int ROUNDS = 12;
+
+  private static final Duration ROUND = Duration.ofSeconds(10);
+
+  private final DashboardServerSettings settings;
+  private final InstallationSecrets secrets;
+  private final String metricsPassword;
+  private final LibertyServer liberty;
+  private final @Nullable PostgresServer database;
+  private final @Nullable RedisServer redis;
+
+  private DashboardServer(DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
+    this.settings = settings;
+    this.secrets = secrets;
+    this.metricsPassword =
+        settings.given("FAILOVER_METRICS_PASSWORD").orElseGet(() -> secrets.passwordOf("metrics"));
+    this.database = settings.hasOwnDatabase() ? database(settings, secrets, time) : null;
+    this.redis = settings.hasOwnRedis() ? redis(settings, secrets, time) : null;
+    LibertySettings server =
+        LibertySettings.ofBuild(
+                settings.repository(),
+                settings.directory().resolve("liberty"),
+                settings.httpPort(),
+                settings.httpsPort())
+            .with(environment());
+    this.liberty = new LibertyServer(server, time);
+  }
+
+  /**
+   * Checks disk space, ports and the listen address before anything is created.
+   *
+   * @throws EmbeddedServerException if a check fails
+   */
+  public static void checkPrerequisites(DashboardServerSettings settings) {
+    DiskSpace.require(settings.directory(), MEGABYTES, "Failover Dashboard");
+    LibertyServer.checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
+    if (hasToGetReady(settings)) {
+      LibertyServer.nonLocalAddressWarning("http", settings.environment())
+          .ifPresent(strange -> {
+            throw new EmbeddedServerException(Reason.NOT_STARTED, strange);
+          });
+    }
+  }
+
+  /** An instance may start while external dependencies are unavailable. */
+  private static boolean hasToGetReady(DashboardServerSettings settings) {
+    return settings.hasOwnDatabase() && settings.hasOwnRedis();
+  }
+
+  /**
+   * Starts all processes without waiting for the application; see {@link #awaitReady}.
+   *
+   * @throws EmbeddedServerException after stopping all processes, if one fails to start
+   */
+  public static DashboardServer start(DashboardServerSettings settings, Time time) {
+    checkPrerequisites(settings);
+    InstallationSecrets.requireForExistingDatabase(settings);
+    InstallationSecrets secrets = InstallationSecrets.toStartWith(settings.directory(), time.now());
+    DashboardServer dashboardServer = new DashboardServer(settings, secrets, time);
+    try {
+      if (dashboardServer.beginsEmpty()) {
+        dashboardServer.liberty.expectNoServers();
+      }
+      dashboardServer.liberty.start();
+      dashboardServer.startServers();
+      return dashboardServer;
+    } catch (RuntimeException e) {
+      dashboardServer.kill();
+      throw e;
+    }
+  }
+
+  /** Returns when the application and all it depends on are ready. */
+  public void awaitReady() {
+    liberty.awaitReady();
+  }
+
+  /**
+   * Waits for readiness, with a limit if dependencies are external. It returns early on a {@link
+   * LibertyServer#controlDatabaseError database error} that an administrator must fix.
+   *
+   * @return whether the application is ready
+   */
+  public boolean awaitUsable() {
+    boolean ready = false;
+    for (int round = 0; !ready && round < ROUNDS && liberty.controlDatabaseError().isEmpty(); round++) {
+      ready = liberty.isReadyWithin(ROUND);
+    }
+    if (!ready && hasToGetReady(settings)) {
+      awaitReady();
+      return true;
+    }
+    return ready;
+  }
+
+  public URI uri() {
+    return liberty.uri();
+  }
+
+  /** Where it answers over TLS. */
+  public int httpsPort() {
+    return settings.httpsPort();
+  }
+
+  /** The password of the user {@code admin}. */
+  public String adminPassword() {
+    return settings.given("FAILOVER_ADMIN_PASSWORD").orElse(secrets.adminPassword());
+  }
+
+  /** The password of the user {@code metrics}. */
+  public String metricsPassword() {
+    return metricsPassword;
+  }
+
+  public LibertyServer liberty() {
+    return liberty;
+  }
+
+  /** The embedded control database; null when another one is used. */
+  public @Nullable PostgresServer database() {
+    return database;
+  }
+
+  /** The embedded Redis; null when another one is used. */
+  public @Nullable RedisServer redis() {
+    return redis;
+  }
+
+  /** Stops everything in order, so that all data is on the disk. */
+  @Override
+  public void close() {
+    liberty.stop();
+    if (redis != null) {
+      redis.stop();
+    }
+    if (database != null) {
+      database.stop(StopMode.FAST);
+    }
+  }
+
+  /** Ends everything at once. */
+  public void kill() {
+    liberty.kill();
+    if (redis != null) {
+      redis.close();
+    }
+    if (database != null) {
+      database.close();
+    }
+  }
+
+  private boolean beginsEmpty() {
+    return database != null && Files.notExists(database.dataDirectory().resolve("PG_VERSION"));
+  }
+
+  private void startServers() {
+    if (redis != null) {
+      redis.start();
+    }
+    if (database != null) {
+      database.start();
+      new ControlDatabaseRoles(database, secrets).prepare();
+    }
+  }
+
+  private Map<String, String> environment() {
+    Map<String, String> environment = new HashMap<>();
+    environment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
+    environment.put("FAILOVER_SECRET_KEY", secrets.secretKey());
+    if (secrets.previousKey() != null) {
+      environment.put("FAILOVER_SECRET_KEY_PREVIOUS", secrets.previousKey());
+    }
+    environment.put("FAILOVER_METRICS_PASSWORD", metricsPassword);
+    // Distinguishes instances that share a control database.
+    environment.put("FAILOVER_OBSERVER", database != null ? "here" : Platform.hostName());
+    environment.put("FAILOVER_HISTORY_JOURNAL", settings.directory().resolve("journal").toString());
+    if (database != null) {
+      environment.put("FAILOVER_DB_HOST", "127.0.0.1");
+      environment.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
+      environment.put("FAILOVER_DB_ADDRESS_CHECK_SECONDS", "0");
+      environment.put("FAILOVER_DB_NAME", ControlDatabaseRoles.DATABASE);
+      environment.put("FAILOVER_DB_USER", ControlDatabaseRoles.RUNTIME);
+      environment.put("FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.RUNTIME));
+      environment.put("FAILOVER_DB_OWNER_USER", ControlDatabaseRoles.OWNER);
+      environment.put("FAILOVER_DB_OWNER_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.OWNER));
+    }
+    if (redis != null) {
+      environment.put("FAILOVER_REDIS_URL", redis.url());
+    }
+    environment.putAll(settings.environment());
+    return environment;
+  }
+
+  static PostgresServer database(DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
+    return database(secrets, settings.directory().resolve("control"), time);
+  }
+
+  static PostgresServer database(InstallationSecrets secrets, Path data, Time time) {
+    int port = PortAllocator.shared().next();
+    return new PostgresServer(
+        PostgresSettings.of("control", data, port, secrets.controlPassword())
+            .with(Map.of("shared_buffers", "64MB")),
+        time);
+  }
+
+  private static RedisServer redis(DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
+    Path data = settings.directory().resolve("redis");
+    int port = PortAllocator.shared().next();
+    return new RedisServer(
+        new RedisSettings(data, port, secrets.redisPassword(), settings.keepData()), time);
+  }
+}

@@ -1,0 +1,222 @@
+package org.failoverdashboard.embedded;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import java.util.Properties;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The generated secrets of an installation, stored in a file that only its owner can read.
+ *
+ * @param secretKey 32 bytes in Base64; encrypts stored passwords and signs tokens
+ * @param previousKey the key before a rotation, while it is still needed
+ * @param replacedAt when the last rotation finished; null during a rotation or if there was none
+ * @param controlPassword for the superuser of the embedded control database
+ */
+public record InstallationSecrets(
+    String adminPassword,
+    String secretKey,
+    @Nullable String previousKey,
+    @Nullable Instant replacedAt,
+    String controlPassword,
+    String redisPassword) {
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final String FILE = "secrets.properties";
+  private static final int KEY_BYTES = 32;
+  private static final String HMAC = "HmacSHA256";
+
+  /** Longer than any session, so that a key rotation signs out no user. */
+  private static final Duration PREVIOUS_KEPT = Duration.ofDays(1);
+
+  /** Those in the directory; generated and written there the first time. */
+  public static InstallationSecrets in(Path directory) {
+    Path file = directory.resolve(FILE);
+    try {
+      if (Files.exists(file)) {
+        return read(file);
+      }
+      InstallationSecrets generated = generate();
+      Files.createDirectories(directory);
+      generated.write(file);
+      return generated;
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
+    }
+  }
+
+  /**
+   * Makes a new secret key beside the present one, which becomes the previous one; the same again
+   * where that was begun before and not ended.
+   */
+  public static InstallationSecrets withNewKey(Path directory) {
+    InstallationSecrets known = in(directory);
+    boolean begun = known.previousKey() != null && known.replacedAt() == null;
+    return begun
+        ? known
+        : known.withKeys(
+            random(KEY_BYTES, Base64.getEncoder()), known.secretKey(), null, directory);
+  }
+
+  /** Everything is under the new key now. */
+  public static void keyReplaced(Path directory, Instant now) {
+    InstallationSecrets known = in(directory);
+    known.withKeys(known.secretKey(), known.previousKey(), now, directory);
+  }
+
+  /** Loads the secrets and discards an expired previous key. */
+  static InstallationSecrets toStartWith(Path directory, Instant now) {
+    InstallationSecrets known = in(directory);
+    Instant since = known.replacedAt();
+    return since != null && now.isAfter(since.plus(PREVIOUS_KEPT))
+        ? known.withKeys(known.secretKey(), null, null, directory)
+        : known;
+  }
+
+  /**
+   * Refuses a control database that came without its secrets: new ones would not open it.
+   *
+   * @throws EmbeddedServerException with what to do; nothing is generated
+   */
+  static void requireForExistingDatabase(DashboardServerSettings settings) {
+    Path directory = settings.directory();
+    if (settings.hasOwnDatabase()
+        && Files.exists(directory.resolve("control").resolve("PG_VERSION"))
+        && !existIn(directory)) {
+      throw new EmbeddedServerException(
+          Reason.NOT_STARTED,
+          "The control database in %s cannot be opened without its %s. Nothing was changed. Copy that file from the original data directory, or restore a backup into a new directory (./failover restore FILE --data DIR)."
+              .formatted(directory, FILE));
+    }
+  }
+
+  /** Whether there are any in the directory. */
+  public static boolean existIn(Path directory) {
+    return Files.exists(directory.resolve(FILE));
+  }
+
+  /** There is one whole file at any moment. */
+  private InstallationSecrets withKeys(
+      String key, @Nullable String previous, @Nullable Instant replacedAt, Path directory) {
+    InstallationSecrets changed =
+        new InstallationSecrets(
+            adminPassword, key, previous, replacedAt, controlPassword, redisPassword);
+    Path file = directory.resolve(FILE);
+    Path fresh = directory.resolve(FILE + ".new");
+    try {
+      Files.deleteIfExists(fresh);
+      changed.write(fresh);
+      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      return changed;
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
+    }
+  }
+
+  private static InstallationSecrets generate() {
+    return new InstallationSecrets(
+        random(12, Base64.getUrlEncoder().withoutPadding()),
+        random(KEY_BYTES, Base64.getEncoder()),
+        null,
+        null,
+        random(18, Base64.getUrlEncoder().withoutPadding()),
+        random(18, Base64.getUrlEncoder().withoutPadding()));
+  }
+
+  /**
+   * Derives a stable password for a database role or the metrics user. The superuser's password
+   * cannot be recovered from it.
+   */
+  public String passwordOf(String role) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(controlPassword.getBytes(StandardCharsets.UTF_8), HMAC));
+      byte[] digest = mac.doFinal(role.getBytes(StandardCharsets.UTF_8));
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("The Java runtime does not support " + HMAC, e);
+    }
+  }
+
+  private static String random(int bytes, Base64.Encoder encoder) {
+    byte[] random = new byte[bytes];
+    RANDOM.nextBytes(random);
+    return encoder.encodeToString(random);
+  }
+
+  private static InstallationSecrets read(Path file) throws IOException {
+    Properties properties = new Properties();
+    try (Reader reader = Files.newBufferedReader(file)) {
+      properties.load(reader);
+    }
+    return new InstallationSecrets(
+        value(properties, "admin.password", file),
+        value(properties, "secret.key", file),
+        properties.getProperty("secret.key.previous"),
+        instant(properties, "secret.key.replaced", file),
+        value(properties, "control.password", file),
+        value(properties, "redis.password", file));
+  }
+
+  private static String value(Properties properties, String name, Path file) throws IOException {
+    String value = properties.getProperty(name);
+    if (value == null) {
+      throw new IOException(file + " lacks " + name + ": restore it from a backup");
+    }
+    return value;
+  }
+
+  private static @Nullable Instant instant(Properties properties, String name, Path file)
+      throws IOException {
+    String value = properties.getProperty(name);
+    try {
+      return value == null ? null : Instant.parse(value);
+    } catch (DateTimeParseException e) {
+      throw new IOException(file + " has an invalid timestamp in " + name + ": " + value, e);
+    }
+  }
+
+  private void write(Path file) throws IOException {
+    Properties properties = new Properties();
+    properties.setProperty("admin.password", adminPassword);
+    properties.setProperty("secret.key", secretKey);
+    if (previousKey != null) {
+      properties.setProperty("secret.key.previous", previousKey);
+    }
+    if (replacedAt != null) {
+      properties.setProperty("secret.key.replaced", replacedAt.toString());
+    }
+    properties.setProperty("control.password", controlPassword);
+    properties.setProperty("redis.password", redisPassword);
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try (Writer writer = Files.newBufferedWriter(file)) {
+      properties.store(writer, null);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "InstallationSecrets[***]";
+  }
+}

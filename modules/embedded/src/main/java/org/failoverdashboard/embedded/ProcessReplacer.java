@@ -1,0 +1,60 @@
+package org.failoverdashboard.embedded;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Replaces this process with another through execve(2). The process ID is kept, so signals reach
+ * the new process and the launcher uses no more memory.
+ */
+final class ProcessReplacer {
+  private ProcessReplacer() {}
+
+  /**
+   * Returns only when it fails.
+   *
+   * @param command begins with the path of a program
+   */
+  static void exec(List<String> command, Map<String, String> environment) throws IOException {
+    Linker linker = Linker.nativeLinker();
+    MethodHandle execve =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("execve"),
+            FunctionDescriptor.of(
+                ValueLayout.JAVA_INT,
+                ValueLayout.ADDRESS,
+                ValueLayout.ADDRESS,
+                ValueLayout.ADDRESS));
+    List<String> variables =
+        environment.entrySet().stream().map(set -> set.getKey() + "=" + set.getValue()).toList();
+    try (Arena arena = Arena.ofConfined()) {
+      int failed =
+          (int)
+              execve.invokeExact(
+                  arena.allocateFrom(command.getFirst()),
+                  strings(arena, command),
+                  strings(arena, variables));
+      throw new IOException("cannot run " + command.getFirst() + " (" + failed + ")");
+    } catch (IOException | RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException("execve(2) cannot be called", e);
+    }
+  }
+
+  /** As C has them: an array of pointers that ends with null. */
+  private static MemorySegment strings(Arena arena, List<String> texts) {
+    MemorySegment array = arena.allocate(ValueLayout.ADDRESS, texts.size() + 1L);
+    for (int i = 0; i < texts.size(); i++) {
+      array.setAtIndex(ValueLayout.ADDRESS, i, arena.allocateFrom(texts.get(i)));
+    }
+    return array;
+  }
+}

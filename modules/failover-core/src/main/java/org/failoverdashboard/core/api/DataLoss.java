@@ -1,0 +1,95 @@
+package org.failoverdashboard.core.api;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.text.UnitFormat;
+
+/** An estimate of the acknowledged commits that a promotion may lose. */
+public sealed interface DataLoss {
+  /** No loss: the new primary has all WAL of the former primary, as after a switchover. */
+  record None() implements DataLoss {}
+
+  /**
+   * Only asynchronous commits can be lost: every synchronous commit is on a node whose position was
+   * read (R + W &gt; N). No stronger guarantee is possible, because any session can disable or
+   * cancel its wait undetected (PostgreSQL manual, 19.5.1 and 26.2.8).
+   *
+   * @param knownBytes as in {@link AtRisk}; 0 if no exemption is known
+   */
+  record Unwaited(long knownBytes, List<String> exempt) implements DataLoss {
+    public Unwaited {
+      exempt = List.copyOf(exempt);
+    }
+  }
+
+  /**
+   * Data loss cannot be ruled out.
+   *
+   * @param knownBytes the WAL that the candidate is known to lack; the primary may have written
+   *     more after its last probe
+   * @param why why the quorum does not rule out a loss
+   */
+  record AtRisk(long knownBytes, String why) implements DataLoss {}
+
+  /** Returns the known loss in bytes; 0 if none is known. */
+  default long bytes() {
+    return switch (this) {
+      case None _ -> 0;
+      case Unwaited unwaited -> unwaited.knownBytes();
+      case AtRisk risk -> risk.knownBytes();
+    };
+  }
+
+  /** Returns the roles, databases and subscriptions that are exempt from synchronous commit. */
+  default List<String> exempt() {
+    return List.of();
+  }
+
+  /** Whether commits may be lost that did not opt out of synchronous commit. */
+  default boolean isAtRisk() {
+    return this instanceof AtRisk;
+  }
+
+  /** Whether data loss is ruled out, except for sessions that opted out undetected. */
+  default boolean isExcluded() {
+    return !isAtRisk() && exempt().isEmpty();
+  }
+
+  /**
+   * Returns a clause that says why the former primary could still acknowledge commits after its
+   * standbys are detached; empty if it could not. Subscriptions are ignored: they are not clients,
+   * and they commit asynchronously by default (PostgreSQL manual, CREATE SUBSCRIPTION).
+   */
+  default Optional<String> splitBrainRisk() {
+    return switch (this) {
+      case None _ -> Optional.empty();
+      case Unwaited(long _, List<String> exempt) ->
+          Optional.of(
+                  ServerSettingsSql.asynchronousOwners(exempt).stream()
+                      .filter(owner -> !owner.startsWith("SUBSCRIPTION "))
+                      .collect(Collectors.joining(", ")))
+              .filter(owners -> !owners.isEmpty())
+              .map(owners -> "synchronous commit is disabled for " + owners);
+      case AtRisk risk -> Optional.of(risk.why());
+    };
+  }
+
+  /** Describes the estimate for users. */
+  default String describe() {
+    return switch (this) {
+      case None _ -> "no acknowledged commit is lost";
+      case Unwaited(long _, List<String> exempt) when exempt.isEmpty() ->
+          "no acknowledged commit is lost, unless a session opted out of synchronous commit";
+      case Unwaited(long _, List<String> exempt) ->
+          "no acknowledged commit is lost, except where synchronous commit is reduced"
+              + " or disabled: "
+              + String.join(", ", exempt);
+      case AtRisk risk when risk.knownBytes() == 0 ->
+          "an unknown amount of data is at risk: " + risk.why();
+      case AtRisk risk ->
+          "at least " + UnitFormat.bytes(risk.knownBytes()) + " of WAL is at risk: " + risk.why();
+    };
+  }
+}

@@ -1,0 +1,138 @@
+package org.failoverdashboard.core.api;
+
+import java.time.Duration;
+import java.util.List;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The inputs of a failover decision other than the cluster's observations.
+ *
+ * @param leading whether this instance holds the leader lease
+ * @param controlDatabaseUp whether the control database responded recently
+ * @param failoverRunning whether a failover of this cluster is in progress
+ * @param sinceStart how long this instance has been monitoring
+ * @param sinceLastFailover the time since the last failover ended; null if there was none
+ * @param storm the mass failure that tripped the circuit breaker; null if it is not tripped
+ * @param order the manual failover request to evaluate; null if there is none
+ * @param unfenced the former primaries that accept writes and could not be fenced
+ * @param electors how many instances can still vote after others were lost with the primary's
+ *     region; null if all are expected to vote
+ */
+public record DecisionContext(
+    boolean leading,
+    boolean controlDatabaseUp,
+    boolean failoverRunning,
+    Duration sinceStart,
+    @Nullable Duration sinceLastFailover,
+    @Nullable MassFailure storm,
+    @Nullable ManualFailoverRequest order,
+    List<Unfenced> unfenced,
+    @Nullable Integer electors) {
+  public DecisionContext {
+    unfenced = List.copyOf(unfenced);
+  }
+
+  /** Creates a context with no unfenced former primary. */
+  public DecisionContext(
+      boolean leading,
+      boolean controlDatabaseUp,
+      boolean failoverRunning,
+      Duration sinceStart,
+      @Nullable Duration sinceLastFailover,
+      @Nullable MassFailure storm,
+      @Nullable ManualFailoverRequest order) {
+    this(
+        leading,
+        controlDatabaseUp,
+        failoverRunning,
+        sinceStart,
+        sinceLastFailover,
+        storm,
+        order,
+        List.of(),
+        null);
+  }
+
+  /** Returns the number of votes required: the policy's value, capped at the remaining voters. */
+  public int requiredVotes(int observers) {
+    return electors == null ? observers : Math.min(observers, electors);
+  }
+
+  /** Returns a copy with a manual failover request. */
+  public DecisionContext withRequest(ManualFailoverRequest given) {
+    return new DecisionContext(
+        leading,
+        controlDatabaseUp,
+        failoverRunning,
+        sinceStart,
+        sinceLastFailover,
+        storm,
+        given,
+        unfenced,
+        electors);
+  }
+
+  /** Returns a copy in which the given time has passed. */
+  public DecisionContext after(Duration time) {
+    return new DecisionContext(
+        leading,
+        controlDatabaseUp,
+        failoverRunning,
+        sinceStart.plus(time),
+        sinceLastFailover == null ? null : sinceLastFailover.plus(time),
+        storm,
+        order,
+        unfenced,
+        electors);
+  }
+
+  /** Returns a copy in which this instance is the leader, for dry runs. */
+  public DecisionContext ifLeading() {
+    return new DecisionContext(
+        true,
+        controlDatabaseUp,
+        failoverRunning,
+        sinceStart,
+        sinceLastFailover,
+        storm,
+        order,
+        unfenced,
+        electors);
+  }
+
+  /** Returns a copy in which the control database is unavailable. */
+  public DecisionContext ifControlDatabaseLost() {
+    return new DecisionContext(
+        leading,
+        false,
+        failoverRunning,
+        sinceStart,
+        sinceLastFailover,
+        storm,
+        order,
+        unfenced,
+        electors);
+  }
+
+  /** Returns a copy with the given mass failure; null for none. */
+  public DecisionContext withMassFailure(@Nullable MassFailure supposed) {
+    return new DecisionContext(
+        leading,
+        controlDatabaseUp,
+        failoverRunning,
+        sinceStart,
+        sinceLastFailover,
+        supposed,
+        order,
+        unfenced,
+        electors);
+  }
+
+  /**
+   * A former primary that accepts writes and whose last fencing attempt failed.
+   *
+   * @param why the server's error message
+   */
+  public record Unfenced(NodeId node, String why) {}
+}

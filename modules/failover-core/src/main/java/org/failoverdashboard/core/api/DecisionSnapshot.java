@@ -1,0 +1,166 @@
+package org.failoverdashboard.core.api;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.failoverdashboard.core.domain.DecisionFacts;
+import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
+import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All inputs of one failover decision.
+ *
+ * @param votes the recent votes of all instances, including this one
+ * @param nowNanos this instance's monotonic clock, from which the observations' ages are computed
+ */
+public record DecisionSnapshot(
+    ClusterObservations observations,
+    Diagnosis diagnosis,
+    List<InstanceVote> votes,
+    DecisionContext circumstances,
+    long nowNanos) {
+  public DecisionSnapshot {
+    votes = List.copyOf(votes);
+  }
+
+  /** Returns the decision of the first matching rule in the {@link RuleTable}. */
+  public Decision decide() {
+    return RuleTable.decide(DecisionFacts.of(this));
+  }
+
+  /** Returns a copy with a manual failover request. */
+  public DecisionSnapshot withRequest(ManualFailoverRequest failoverRequest) {
+    return new DecisionSnapshot(observations, diagnosis, votes, circumstances.withRequest(failoverRequest), nowNanos);
+  }
+
+  /** Returns a copy in which exactly the given regions are closed to promotion. */
+  public DecisionSnapshot withClosedRegions(Set<String> regions) {
+    Cluster cluster = observations.cluster();
+    Cluster closing = cluster.withClosedRegions(regions);
+    return closing == cluster
+        ? this
+        : new DecisionSnapshot(observations.with(closing), diagnosis, votes, circumstances, nowNanos);
+  }
+
+  /** Returns a copy with the given mass failure; null for none. */
+  public DecisionSnapshot withMassFailure(@Nullable MassFailure massFailure) {
+    return new DecisionSnapshot(observations, diagnosis, votes, circumstances.withMassFailure(massFailure), nowNanos);
+  }
+
+  /** Returns a copy in which this instance is the leader. */
+  public DecisionSnapshot ifLeading() {
+    return new DecisionSnapshot(observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
+  }
+
+  /** Returns a copy with automatic failover enabled. */
+  public DecisionSnapshot ifAutomatic() {
+    Cluster cluster = observations.cluster();
+    return new DecisionSnapshot(
+        observations.with(
+            cluster.with(cluster.policy().with(PolicyField.AUTOMATIC_FAILOVER, true))),
+        diagnosis,
+        votes,
+        circumstances,
+        nowNanos);
+  }
+
+  /** Returns a copy in which the control database is unavailable. */
+  public DecisionSnapshot ifControlDatabaseLost() {
+    DecisionContext without = circumstances.ifControlDatabaseLost();
+    return new DecisionSnapshot(observations, diagnosis, votes, without, nowNanos);
+  }
+
+  /** Returns a copy in which the given time has passed. */
+  public DecisionSnapshot after(Duration time) {
+    return new DecisionSnapshot(
+        observations, diagnosis, votes, circumstances.after(time), nowNanos + time.toNanos());
+  }
+
+  /** Returns a copy in which the primary has just failed and all instances agree. */
+  public DecisionSnapshot ifPrimaryDied() {
+    return dead("assuming that the primary fails now");
+  }
+
+  /** Returns a copy in which every node of a region has just failed and all instances agree. */
+  public DecisionSnapshot ifRegionLost(String region) {
+    Predicate<NodeObservations> there = seen -> seen.node().region().equals(region);
+    DecisionSnapshot without = left(there);
+    if (observations.primary().filter(there).isPresent()) {
+      return without.dead("assuming that region " + region + " fails now");
+    }
+    return observations.nodes().stream().anyMatch(there) ? without.degraded(region) : without;
+  }
+
+  /** Returns a copy in which the given nodes are lost. The diagnosis is not updated. */
+  public DecisionSnapshot without(Set<NodeId> gone) {
+    return left(seen -> gone.contains(seen.node().id()));
+  }
+
+  private DecisionSnapshot left(Predicate<NodeObservations> gone) {
+    ClusterObservations left =
+        new ClusterObservations(
+            observations.cluster(),
+            observations.nodes().stream()
+                .map(seen -> gone.test(seen) ? seen.lost(nowNanos) : seen)
+                .toList());
+    return new DecisionSnapshot(left, diagnosis, votes, circumstances, nowNanos);
+  }
+
+  private DecisionSnapshot dead(String evidence) {
+    Diagnosis dead =
+        new Diagnosis(
+            Diagnosis.Kind.PRIMARY_DEAD,
+            observations.cluster().primary(),
+            evidence + SuccessorDetector.whyNoSuccessor(observations));
+    List<InstanceVote> agreed =
+        votes.stream().map(vote -> new InstanceVote(vote.observer(), Diagnosis.Kind.PRIMARY_DEAD)).toList();
+    return new DecisionSnapshot(observations, dead, agreed, circumstances, nowNanos);
+  }
+
+  /**
+   * Diagnoses the loss of a region's standbys. A healthy primary continues unless too few
+   * synchronous standbys remain; any other diagnosis is kept.
+   */
+  private DecisionSnapshot degraded(String region) {
+    return switch (diagnosis.kind()) {
+      case HEALTHY, DEGRADED -> {
+        NodeId primary = Objects.requireNonNull(observations.cluster().primary());
+        Diagnosis missing =
+            SynchronousQuorumCheck.whyPrimaryWaits(this, primary)
+                .map(lacking ->
+                    new Diagnosis(
+                        Diagnosis.Kind.COMMITS_STALLED,
+                        primary,
+                        "no write would be acknowledged without region %s: commits %s"
+                            .formatted(region, lacking)))
+                .orElseGet(() ->
+                    new Diagnosis(
+                        Diagnosis.Kind.DEGRADED,
+                        primary,
+                        "the primary would keep running without its standbys in " + region));
+        yield new DecisionSnapshot(observations, missing, votes, circumstances, nowNanos);
+      }
+      case COMMITS_STALLED,
+          WRITES_STALLED,
+          PRIMARY_SUSPECTED,
+          PRIMARY_UNREACHABLE,
+          PRIMARY_REJECTING,
+          PRIMARY_DEAD,
+          NO_PRIMARY,
+          FOLLOWING,
+          TWO_PRIMARIES,
+          UNKNOWN ->
+          this;
+    };
+  }
+}

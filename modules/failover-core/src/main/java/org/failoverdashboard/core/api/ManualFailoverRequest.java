@@ -1,0 +1,61 @@
+package org.failoverdashboard.core.api;
+
+import java.util.Set;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator's request for a failover, with the overrides that the operator accepted. The normal
+ * rules apply: any guard that is not overridden still blocks the failover.
+ *
+ * @param reason the reason that the operator entered
+ * @param target the standby to promote; null for the best candidate
+ * @param lifts the ids of the guards and rules to override, from {@link #OVERRIDABLE}
+ */
+public record ManualFailoverRequest(Actor actor, String reason, @Nullable NodeId target, Set<String> lifts) {
+  /**
+   * The guards and rules that a request can override. The others must be resolved instead:
+   * competing primaries, a primary that accepts writes (use a switchover), a running failover, an
+   * unavailable control database, a pause and maintenance.
+   */
+  public static final Set<String> OVERRIDABLE =
+      Set.of(
+          "automatic-failover-off",
+          "cool-down",
+          "warm-up",
+          "storm-brake",
+          "not-enough-observers",
+          "primary-never-seen",
+          "not-proved",
+          "seen-by-others",
+          "competing-histories",
+          "loss-not-allowed",
+          "no-room",
+          "silent-without-quorum");
+
+  /** Guards that hold back only automatic failovers. Every manual request overrides them. */
+  private static final Set<String> AUTOMATIC_ONLY =
+      Set.of("automatic-failover-off", "shutdown-grace", "data-loss-delay");
+
+  /**
+   * @throws IllegalArgumentException if an id cannot be overridden
+   */
+  public ManualFailoverRequest {
+    lifts = Set.copyOf(lifts);
+    if (!OVERRIDABLE.containsAll(lifts)) {
+      throw new IllegalArgumentException(
+          "a request can override only " + OVERRIDABLE + ", not " + lifts);
+    }
+  }
+
+  /** Whether this request overrides the given guard or rule. */
+  public boolean lifts(String id) {
+    return AUTOMATIC_ONLY.contains(id) || lifts.contains(id);
+  }
+
+  /** Whether the request is present and overrides the given guard or rule. */
+  public static boolean isOverridden(@Nullable ManualFailoverRequest failoverRequest, String id) {
+    return failoverRequest != null && failoverRequest.lifts(id);
+  }
+}

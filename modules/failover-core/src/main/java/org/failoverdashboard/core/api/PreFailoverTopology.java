@@ -1,0 +1,96 @@
+package org.failoverdashboard.core.api;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a cluster when its primary was last observed, against which candidates are
+ * evaluated. It is stored when a failover starts, so that a resumed failover uses the same facts.
+ *
+ * @param oldPrimary the primary to replace
+ * @param database its system identifier; empty if unknown
+ * @param position its last observed WAL position; if it was never observed, the highest of any
+ *     standby
+ * @param timeline its timeline; if it was never observed, the latest of any standby
+ * @param waited its synchronous commit settings
+ * @param mayLive true unless the primary is proven to have stopped; clients may still be writing to
+ *     it
+ * @param order the manual failover request; null for an automatic failover
+ */
+public record PreFailoverTopology(
+    Cluster cluster,
+    NodeId oldPrimary,
+    String database,
+    Lsn position,
+    int timeline,
+    SynchronousCommitConfig waited,
+    boolean mayLive,
+    @Nullable ManualFailoverRequest order) {
+
+  /** Creates a topology whose system identifier is unknown. */
+  public PreFailoverTopology(
+      Cluster cluster,
+      NodeId oldPrimary,
+      Lsn position,
+      int timeline,
+      SynchronousCommitConfig waited,
+      boolean mayLive,
+      @Nullable ManualFailoverRequest order) {
+    this(cluster, oldPrimary, "", position, timeline, waited, mayLive, order);
+  }
+
+  /** Whether a server with that system identifier may hold a copy of the primary's database. */
+  public boolean matchesSystemIdentifier(String systemIdentifier) {
+    return database.isEmpty() || database.equals(systemIdentifier);
+  }
+
+  /** Returns every node except the former primary. */
+  public List<Node> standbys() {
+    return cluster.nodes().stream().filter(node -> !node.id().equals(oldPrimary)).toList();
+  }
+
+  /** Returns a copy with the given nodes in maintenance, so that no step changes them. */
+  public PreFailoverTopology withMaintenance(Set<NodeId> nodes) {
+    return new PreFailoverTopology(
+        cluster.withNodesInMaintenance(nodes),
+        oldPrimary,
+        database,
+        position,
+        timeline,
+        waited,
+        mayLive,
+        order);
+  }
+
+  /** Returns a copy in which exactly the given regions are closed. */
+  public PreFailoverTopology withClosedRegions(Set<String> regions) {
+    return new PreFailoverTopology(
+        cluster.withClosedRegions(regions), oldPrimary, database, position, timeline, waited, mayLive, order);
+  }
+
+  /** Returns a copy with a new value of {@link #mayLive}. */
+  public PreFailoverTopology withMayLive(boolean lives) {
+    return new PreFailoverTopology(cluster, oldPrimary, database, position, timeline, waited, lives, order);
+  }
+
+  /** Returns the former primary, unless it is unknown or in maintenance. */
+  public Optional<Node> fenceablePrimary() {
+    return cluster.node(oldPrimary).filter(node -> !node.maintenance());
+  }
+
+  /** Returns the former primary's name, or an empty string if it is unknown. */
+  public String oldPrimaryName() {
+    return cluster.node(oldPrimary).map(Node::name).orElse("");
+  }
+
+  /** Whether a manual request overrides the given guard or rule. */
+  public boolean isOverridden(String id) {
+    return ManualFailoverRequest.isOverridden(order, id);
+  }
+}

@@ -1,0 +1,88 @@
+package org.failoverdashboard.core.api;
+
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The WAL position of a standby after it was detached from its upstream.
+ *
+ * @param position the end of its WAL, as far as is known
+ * @param timeline the highest timeline that it was observed on
+ * @param replayPaused whether WAL replay is paused
+ * @param extent whether the position covers everything that it has confirmed
+ * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
+ * @param receivesFrom the upstream of a WAL receiver that is still running, which stops only when
+ *     replay requests more WAL; null if no more WAL can arrive
+ */
+public record StandbyPosition(
+    Node node,
+    Lsn position,
+    int timeline,
+    boolean replayPaused,
+    Extent extent,
+    @Nullable String heldUpBy,
+    @Nullable HostPort receivesFrom) {
+
+  /** How much of a standby's confirmed WAL its position covers. */
+  public enum Extent {
+    /** All of it. */
+    WHOLE,
+    /** Only part: the standby is still replaying its local WAL after a restart. */
+    REPLAYING,
+    /** Only part: the standby has lost WAL that it had before. */
+    LESS_THAN_BEFORE
+  }
+
+  /** Creates the position of a standby that can receive no more WAL. */
+  public StandbyPosition(
+      Node node,
+      Lsn position,
+      int timeline,
+      boolean replayPaused,
+      Extent extent,
+      @Nullable String heldUpBy) {
+    this(node, position, timeline, replayPaused, extent, heldUpBy, null);
+  }
+
+  /** Creates a complete position of a standby that can be promoted without delay. */
+  public StandbyPosition(Node node, Lsn position, int timeline, boolean replayPaused) {
+    this(node, position, timeline, replayPaused, Extent.WHOLE, null);
+  }
+
+  /** Whether every commit that it ever confirmed lies before its position. */
+  public boolean complete() {
+    return extent == Extent.WHOLE;
+  }
+
+  /**
+   * Whether a promotion would be delayed. Conflicting sessions do not count: they are terminated.
+   */
+  public boolean staysInRecovery() {
+    return heldUpBy != null && !heldUpBy.equals(ReplayProgress.BY_SESSIONS);
+  }
+
+  /**
+   * Whether the standby would stream from a new primary promptly. The WAL receiver starts only when
+   * replay runs out of WAL (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}), so
+   * paused or delayed replay prevents it. Conflicting sessions are terminated.
+   */
+  public boolean canRepointPromptly() {
+    return !replayPaused && !ReplayProgress.isDelay(heldUpBy);
+  }
+
+  /** Marks this position as incomplete if it is behind one that the standby reached earlier. */
+  public StandbyPosition checkedAgainst(Lsn before) {
+    return complete() && position.compareTo(before) < 0
+        ? new StandbyPosition(
+            node, position, timeline, replayPaused, Extent.LESS_THAN_BEFORE, heldUpBy, receivesFrom)
+        : this;
+  }
+
+  /** Returns a copy on the given timeline. */
+  public StandbyPosition onTimeline(int other) {
+    return new StandbyPosition(node, position, other, replayPaused, extent, heldUpBy, receivesFrom);
+  }
+}

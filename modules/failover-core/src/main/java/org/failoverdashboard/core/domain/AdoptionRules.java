@@ -1,0 +1,144 @@
+package org.failoverdashboard.core.domain;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides on a user's request to adopt a writable node as the primary, and reports which data would
+ * be lost.
+ */
+public final class AdoptionRules {
+  /**
+   * The switchover guards that apply. A running failover is awaited instead, and yields if its
+   * candidate is gone.
+   */
+  private static final Set<String> GUARDS =
+      Set.of("paused", "not-leading", "control-database-down");
+
+  private AdoptionRules() {}
+
+  /**
+   * @return ADOPT of the node that was named, or REFUSE
+   */
+  public static Decision decide(DecisionSnapshot snapshot, NodeId wanted) {
+    ClusterObservations seen = snapshot.observations();
+    List<GuardVeto> vetoes =
+        SwitchoverGuard.vetoes(snapshot).stream()
+            .filter(veto -> GUARDS.contains(veto.guard()))
+            .toList();
+    NodeObservations target = seen.node(wanted).orElse(null);
+    if (!vetoes.isEmpty()) {
+      String all = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
+      return refuse("adoption-vetoed", all, vetoes, snapshot);
+    }
+    if (target == null || !(target.acceptsWrites() || isFenced(seen, target))) {
+      return refuse("target-takes-no-writes", whyNot(target), vetoes, snapshot);
+    }
+    return new Decision(
+        "adoption-ordered",
+        DecisionOutcome.ADOPT,
+        target.node().name() + " is the primary" + onOneSideOnly(seen, target),
+        wanted,
+        List.of(),
+        loss(seen, target),
+        vetoes,
+        List.of(),
+        snapshot.votes());
+  }
+
+  /**
+   * Whether the target is a fenced node that adoption may unfence: the published primary, or any
+   * node if there is no primary.
+   */
+  private static boolean isFenced(ClusterObservations seen, NodeObservations target) {
+    NodeId published = seen.cluster().primary();
+    boolean wanted =
+        target.node().id().equals(published)
+            || (published == null
+                && seen.nodes().stream().noneMatch(NodeObservations::acceptsWrites));
+    return wanted && target.current().filter(FencingStandbyNames::isFenced).isPresent();
+  }
+
+  private static String whyNot(@Nullable NodeObservations target) {
+    if (target == null) {
+      return "this instance does not monitor that node";
+    }
+    String name = target.node().name();
+    return target
+        .current()
+        .map(state -> name + " " + whyNoWrites(state))
+        .orElseGet(() ->
+            target
+                .failure()
+                .map(failed -> name + " " + failed.kind().description())
+                .orElse(name + " has not been probed yet"));
+  }
+
+  private static String whyNoWrites(ServerState state) {
+    if (state.inRecovery()) {
+      return "is a standby: request a switchover or a failover to it";
+    }
+    return FencingStandbyNames.isFencingValue(state.synchronousStandbyNames())
+        ? "is fenced: unfence it on its host and try again"
+        : "is configured as read-only: turn default_transaction_read_only off and try again";
+  }
+
+  /** Describes the data that exists only on the published primary or on other writable nodes. */
+  private static String onOneSideOnly(ClusterObservations seen, NodeObservations target) {
+    return seen.nodes().stream()
+        .filter(other -> !other.node().id().equals(target.node().id()))
+        .filter(other ->
+            other.acceptsWrites()
+                || other.node().id().equals(seen.cluster().primary())
+                || SuccessorDetector.externallyPromoted(seen).filter(other::equals).isPresent())
+        .map(other -> "; " + left(other, target))
+        .collect(Collectors.joining());
+  }
+
+  private static String left(NodeObservations other, NodeObservations target) {
+    String name = other.node().name();
+    String fenced =
+        other.acceptsWrites()
+            ? name + " also accepts writes and will be fenced: "
+            : other.current().isEmpty() ? name + " has to stay stopped: " : "";
+    return fenced
+        + other
+            .lineage()
+            .flatMap(theirs -> target.lineage().flatMap(theirs::divergenceFrom))
+            .map(fork ->
+                "rows that %s wrote after %s on timeline %d exist only on that node"
+                    .formatted(name, fork.at(), fork.timeline()))
+            .orElseGet(() ->
+                other.lineage().isPresent() && target.lineage().isPresent()
+                    ? "no known data of %s is missing".formatted(name)
+                    : "it is unknown which rows exist only on %s".formatted(name));
+  }
+
+  /** Estimates the loss relative to the published primary. */
+  private static @Nullable DataLoss loss(ClusterObservations seen, NodeObservations target) {
+    return seen.primary()
+        .filter(primary -> !primary.node().id().equals(target.node().id()))
+        .flatMap(NodeObservations::lastKnown)
+        .map(ServerState::position)
+        .flatMap(last -> seen.fork(target).map(fork -> last.bytesAheadOf(fork.at())))
+        .<DataLoss>map(bytes -> new DataLoss.AtRisk(bytes, "some rows exist only on the published primary"))
+        .orElse(null);
+  }
+
+  private static Decision refuse(String rule, String reason, List<GuardVeto> vetoes, DecisionSnapshot snapshot) {
+    return new Decision(
+        rule, DecisionOutcome.REFUSE, reason, null, List.of(), null, vetoes, List.of(), snapshot.votes());
+  }
+}

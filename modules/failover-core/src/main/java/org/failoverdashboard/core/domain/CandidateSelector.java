@@ -1,0 +1,259 @@
+package org.failoverdashboard.core.domain;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.DailyWindow;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Ranks the standbys for promotion and selects the best eligible one. */
+public final class CandidateSelector {
+  private CandidateSelector() {}
+
+  /**
+   * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery
+   * delays, synchronous status and {@link #preference}.
+   *
+   * @param readings the known positions; a standby without one is ineligible
+   */
+  public static List<PromotionCandidate> of(PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings) {
+    Map<NodeId, StandbyPosition> byNode =
+        readings.stream().collect(Collectors.toMap(read -> read.node().id(), Function.identity()));
+    SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
+    return preFailoverTopology.standbys().stream()
+        .map(node -> candidate(preFailoverTopology, synchronous, node, byNode.get(node.id())))
+        .sorted(order(preFailoverTopology.cluster().policy()))
+        .toList();
+  }
+
+  /**
+   * Selects the standby to promote from the final positions.
+   *
+   * @param preFailoverTopology the cluster when the primary was last seen
+   * @param readings the positions of the detached standbys
+   * @param gone nodes that were read but can no longer be promoted
+   */
+  public static Choice choose(
+      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings, Set<NodeId> gone) {
+    List<PromotionCandidate> candidates =
+        of(preFailoverTopology, readings).stream()
+            .filter(candidate -> !gone.contains(candidate.node().id()))
+            .toList();
+    PromotionCandidate best = candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
+    if (best == null) {
+      return new Choice.Refuse("no-candidate", whyNone(candidates), candidates);
+    }
+    DataLoss loss = DataLossEstimator.of(preFailoverTopology, readings, best);
+    return TimelineDivergence.competing(preFailoverTopology, readings)
+        .or(() -> DataLossEstimator.refused(loss, preFailoverTopology, preFailoverTopology.cluster().policy()))
+        .<Choice>map(refusal -> new Choice.Refuse(refusal.rule(), refusal.reason(), candidates))
+        .orElseGet(() -> new Choice.Promote(best.node(), loss));
+  }
+
+  /** Explains why no standby is eligible. */
+  public static String whyNone(List<PromotionCandidate> candidates) {
+    if (candidates.isEmpty()) {
+      return "the cluster has no standby";
+    }
+    return candidates.stream()
+        .map(candidate -> candidate.node().name() + " " + candidate.blockedBy())
+        .collect(Collectors.joining("; "));
+  }
+
+  private static PromotionCandidate candidate(
+      PreFailoverTopology preFailoverTopology,
+      SynchronousStandbys synchronous,
+      Node node,
+      @Nullable StandbyPosition standbyPosition) {
+    return new PromotionCandidate(
+        node,
+        standbyPosition == null ? Lsn.ZERO : standbyPosition.position(),
+        standbyPosition == null ? 0 : standbyPosition.timeline(),
+        synchronous.counts(node),
+        ineligibilityReason(preFailoverTopology, node, standbyPosition),
+        standbyPosition == null ? null : standbyPosition.heldUpBy());
+  }
+
+  private static @Nullable String ineligibilityReason(
+      PreFailoverTopology preFailoverTopology, Node node, @Nullable StandbyPosition standbyPosition) {
+    if (node.maintenance()) {
+      return "is in maintenance" + Suspension.describe(node.maintainedBy());
+    }
+    if (node.promotion() == Promotion.NEVER) {
+      return "is marked never to be promoted";
+    }
+    if (node.promotion() == Promotion.CLOSED && !isWanted(preFailoverTopology, node)) {
+      return closed(node);
+    }
+    if (standbyPosition == null) {
+      return "is not available as a standby of this cluster";
+    }
+    if (standbyPosition.replayPaused()) {
+      return "has its replay paused";
+    }
+    if (standbyPosition.extent() == StandbyPosition.Extent.REPLAYING || standbyPosition.receivesFrom() != null) {
+      return whyPositionIncomplete(standbyPosition);
+    }
+    if (standbyPosition.timeline() != preFailoverTopology.timeline() && !TimelineDivergence.chosen(preFailoverTopology)) {
+      return "is on timeline %d, the primary was on %d"
+          .formatted(standbyPosition.timeline(), preFailoverTopology.timeline());
+    }
+    return named(preFailoverTopology, node) ? null : "is not the requested target";
+  }
+
+  /**
+   * A node in a closed region is eligible if the primary is still in that region, or if it is the
+   * requested target.
+   */
+  private static boolean isWanted(PreFailoverTopology preFailoverTopology, Node node) {
+    ManualFailoverRequest failoverRequest = preFailoverTopology.order();
+    boolean ordered = failoverRequest != null && node.id().equals(failoverRequest.target());
+    return ordered
+        || preFailoverTopology
+            .cluster()
+            .node(preFailoverTopology.oldPrimary())
+            .filter(old -> old.region().equals(node.region()))
+            .isPresent();
+  }
+
+  /** Applies to failovers only. A switchover never targets a closed region. */
+  static String closed(Node node) {
+    return "is in "
+        + node.region()
+        + ", which is closed: select it as the target, or fail back to the region";
+  }
+
+  /** Explains why a standby's position is not final or complete. */
+  static String whyPositionIncomplete(StandbyPosition standbyPosition) {
+    String heldUp = standbyPosition.heldUpBy() == null ? "" : ", and " + standbyPosition.heldUpBy();
+    if (standbyPosition.receivesFrom() != null) {
+      return "still receives WAL from " + standbyPosition.receivesFrom() + heldUp;
+    }
+    return switch (standbyPosition.extent()) {
+      case WHOLE -> "was read";
+      case REPLAYING ->
+          "is still replaying its local WAL, at %s%s".formatted(standbyPosition.position(), heldUp);
+      case LESS_THAN_BEFORE ->
+          "holds WAL up to %s, but previously held more".formatted(standbyPosition.position());
+    };
+  }
+
+  private static boolean named(PreFailoverTopology preFailoverTopology, Node node) {
+    ManualFailoverRequest failoverRequest = preFailoverTopology.order();
+    return failoverRequest == null || failoverRequest.target() == null || failoverRequest.target().equals(node.id());
+  }
+
+  private static Comparator<PromotionCandidate> order(Policy policy) {
+    return Comparator.comparing(PromotionCandidate::eligible)
+        .thenComparing(PromotionCandidate::position)
+        .thenComparing(candidate -> candidate.heldUpBy() == null)
+        .thenComparing(PromotionCandidate::synchronous)
+        .reversed()
+        .thenComparing(preference(policy))
+        .thenComparing(candidate -> candidate.node().name());
+  }
+
+  /** Outside of closed regions first, then by the policy's regions, then by priority. */
+  private static Comparator<PromotionCandidate> preference(Policy policy) {
+    return Comparator.comparing(CandidateSelector::isClosed)
+        .thenComparingInt(candidate -> regionRank(policy, candidate.node()))
+        .thenComparingInt(candidate -> -candidate.node().priority());
+  }
+
+  private static boolean isClosed(PromotionCandidate candidate) {
+    return candidate.node().promotion() == Promotion.CLOSED;
+  }
+
+  /**
+   * Explains why the first candidate ranks above the second; null if fewer than two are eligible.
+   *
+   * @param candidates as sorted by {@link #of}
+   */
+  public static @Nullable String whyFirst(List<PromotionCandidate> candidates, Policy policy) {
+    List<PromotionCandidate> able = candidates.stream().filter(PromotionCandidate::eligible).limit(2).toList();
+    if (able.size() < 2) {
+      return null;
+    }
+    PromotionCandidate first = able.getFirst();
+    PromotionCandidate next = able.getLast();
+    String other = next.node().name();
+    long ahead = first.position().bytesAheadOf(next.position());
+    if (ahead > 0) {
+      return "It holds %s more than %s%s."
+          .formatted(
+              UnitFormat.bytes(ahead),
+              other,
+              preference(policy).compare(next, first) < 0
+                  ? ", which is preferred" + failbackHint(first, next, policy)
+                  : "");
+    }
+    if (next.heldUpBy() != null && first.heldUpBy() == null) {
+      return "%s would be kept in recovery: %s.".formatted(other, next.heldUpBy());
+    }
+    if (first.synchronous() != next.synchronous()) {
+      return "It is synchronous, and %s is not.".formatted(other);
+    }
+    String same = "It holds as much as " + other;
+    if (isClosed(next) && !isClosed(first)) {
+      return same + ", and " + next.node().region() + " is closed.";
+    }
+    if (regionRank(policy, first.node()) != regionRank(policy, next.node())) {
+      return same + ", and the policy prefers " + first.node().region() + ".";
+    }
+    return first.node().priority() == next.node().priority()
+        ? same + ", and no preference is configured: set region_order or node priorities."
+        : same + ", and has the higher priority.";
+  }
+
+  /**
+   * Describes the later failback. Letting the preferred standby catch up first would extend the
+   * outage.
+   */
+  private static String failbackHint(PromotionCandidate first, PromotionCandidate preferred, Policy policy) {
+    if (regionRank(policy, preferred.node()) >= regionRank(policy, first.node())) {
+      return "";
+    }
+    return DailyWindow.of(policy.home())
+        .map(hours ->
+            "; failback is scheduled between %s and %s UTC".formatted(hours.from(), hours.to()))
+        .orElse("; set the policy field home to a daily time window to fail back automatically");
+  }
+
+  private static int regionRank(Policy policy, Node node) {
+    int rank = policy.regionOrder().indexOf(node.region());
+    return rank < 0 ? Integer.MAX_VALUE : rank;
+  }
+
+  /** The result of the selection, based on final WAL positions. */
+  public sealed interface Choice {
+    /** Promote this standby. */
+    record Promote(Node node, DataLoss loss) implements Choice {}
+
+    /**
+     * No standby may be promoted.
+     *
+     * @param rule the ID of the rule that forbids it
+     */
+    record Refuse(String rule, String reason, List<PromotionCandidate> candidates) implements Choice {
+      public Refuse {
+        candidates = List.copyOf(candidates);
+      }
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package org.failoverdashboard.core.domain;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the data that a promotion may lose, and checks it against the policy.
+ *
+ * <p>A commit is acknowledged once W of the N synchronous standbys have it. If the positions of R
+ * of them are known and R + W &gt; N, every acknowledged commit is on one of those R. All standbys
+ * on a timeline hold a prefix of the same WAL, so the most advanced one has them all. Only its
+ * promotion is guaranteed to lose no synchronous commit.
+ */
+public final class DataLossEstimator {
+  static final String LOSS = "loss-not-allowed";
+  static final String SPLIT_BRAIN_RISK = "silent-without-quorum";
+
+  /**
+   * The levels of {@code synchronous_commit} at which a commit waits until a standby has flushed it
+   * (PostgreSQL manual, 19.5.1).
+   */
+  private static final Set<String> ON_DISK = Set.of("on", "remote_apply");
+
+  private DataLossEstimator() {}
+
+  /**
+   * Estimates the loss of promoting the candidate.
+   *
+   * @param readings the standbys' positions. One counts only if it is complete and the standby can
+   *     confirm no more commits, which excludes standbys in maintenance: they are not detached
+   */
+  public static DataLoss of(PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings, PromotionCandidate candidate) {
+    SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
+    List<StandbyPosition> ofTimeline =
+        readings.stream().filter(standbyPosition -> standbyPosition.timeline() == preFailoverTopology.timeline()).toList();
+    List<StandbyPosition> counting =
+        ofTimeline.stream().filter(standbyPosition -> synchronous.counts(standbyPosition.node())).toList();
+    List<StandbyPosition> read =
+        counting.stream()
+            .filter(standbyPosition -> standbyPosition.complete() && !standbyPosition.node().maintenance())
+            .filter(standbyPosition -> !mayConfirmMore(preFailoverTopology, standbyPosition))
+            .toList();
+    Lsn known = furthest(ofTimeline);
+    int w = synchronous.needed();
+    int n = synchronous.possible();
+    String unknown = whyQuorumUnknown(preFailoverTopology, synchronous);
+    if (unknown != null) {
+      return atRisk(preFailoverTopology, candidate, known, unknown);
+    }
+    if (TimelineDivergence.chosen(preFailoverTopology)) {
+      return atRisk(
+          preFailoverTopology,
+          candidate,
+          known,
+          "commits that exist only on another timeline are discarded");
+    }
+    if (read.size() + w <= n) {
+      String why =
+          "too few WAL positions are known (synchronous standbys: %d, positions known: %d, confirmations per commit: %d)%s"
+              .formatted(n, read.size(), w, missing(synchronous, counting, read));
+      return atRisk(preFailoverTopology, candidate, known, why);
+    }
+    if (candidate.position().compareTo(furthest(read)) < 0) {
+      return atRisk(preFailoverTopology, candidate, known, "a standby that cannot be promoted has more WAL");
+    }
+    List<String> exempt = preFailoverTopology.waited().exempt();
+    return new DataLoss.Unwaited(exempt.isEmpty() ? 0 : lacking(preFailoverTopology, candidate, known), exempt);
+  }
+
+  /**
+   * A cascading standby confirms nothing to the primary (PostgreSQL manual, 26.2.7). An unknown or
+   * ambiguous upstream address is treated as the primary's.
+   */
+  private static boolean mayConfirmMore(PreFailoverTopology preFailoverTopology, StandbyPosition standbyPosition) {
+    HostPort sender = standbyPosition.receivesFrom();
+    List<Node> senders =
+        preFailoverTopology.cluster().nodes().stream()
+            .filter(node -> node.replicationAddress().equals(sender))
+            .toList();
+    return sender != null
+        && (senders.isEmpty()
+            || senders.stream().anyMatch(node -> node.id().equals(preFailoverTopology.oldPrimary())));
+  }
+
+  private static Lsn furthest(Collection<StandbyPosition> readings) {
+    return readings.stream().map(StandbyPosition::position).max(Comparator.naturalOrder()).orElse(Lsn.ZERO);
+  }
+
+  /** Lists the synchronous standbys whose positions do not count, with reasons. */
+  private static String missing(
+      SynchronousStandbys synchronous, List<StandbyPosition> counting, List<StandbyPosition> read) {
+    String unread =
+        counting.stream()
+            .filter(standbyPosition -> !read.contains(standbyPosition))
+            .map(standbyPosition -> "; " + standbyPosition.node().name() + " " + whyNotRead(standbyPosition))
+            .collect(Collectors.joining());
+    return synchronous.unknown().isEmpty()
+        ? unread
+        : unread
+            + "; no standby has the application_name "
+            + String.join(" or ", synchronous.unknown());
+  }
+
+  private static String whyNotRead(StandbyPosition standbyPosition) {
+    return standbyPosition.node().maintenance() ? "is in maintenance" : CandidateSelector.whyPositionIncomplete(standbyPosition);
+  }
+
+  /**
+   * Returns the rule that refuses this loss; empty if there is no loss, or the policy or an
+   * override accepts it.
+   *
+   * <p>A byte limit is not enough for a primary that may still be running. Without a synchronous
+   * quorum to block it, it can acknowledge any number of further commits.
+   */
+  public static Optional<FailoverRefusal> refused(DataLoss loss, PreFailoverTopology preFailoverTopology, Policy policy) {
+    if (!allowed(loss, policy) && !preFailoverTopology.isOverridden(LOSS)) {
+      return Optional.of(new FailoverRefusal(LOSS, whyNotAllowed(loss, policy)));
+    }
+    boolean asks = preFailoverTopology.mayLive() && policy.onSilenceWithoutQuorum() == FailureResponse.ALERT;
+    return asks && !preFailoverTopology.isOverridden(SPLIT_BRAIN_RISK)
+        ? loss.splitBrainRisk().map(why -> new FailoverRefusal(SPLIT_BRAIN_RISK, splitBrainMessage(preFailoverTopology, why)))
+        : Optional.empty();
+  }
+
+  /** Whether the followers include enough synchronous standbys for the primary's commits. */
+  public static boolean hasCommitQuorum(
+      PreFailoverTopology preFailoverTopology, Node primary, Collection<Node> followers) {
+    SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
+    return synchronous.among(primary.id(), followers) >= synchronous.needed();
+  }
+
+  /** Whether the policy accepts this loss without an override. */
+  static boolean allowed(DataLoss loss, Policy policy) {
+    return switch (loss) {
+      case DataLoss.None _, DataLoss.Unwaited _ -> true;
+      case DataLoss.AtRisk risk ->
+          policy.maxLossBytes() > 0 && risk.knownBytes() <= policy.maxLossBytes();
+    };
+  }
+
+  private static String splitBrainMessage(PreFailoverTopology preFailoverTopology, String why) {
+    return "%s may still be serving clients, and detaching its standbys would not block their commits: %s; stop PostgreSQL on its host, or fail over manually and accept the risk of split brain"
+        .formatted(preFailoverTopology.oldPrimaryName(), why);
+  }
+
+  /** Returns why it is unknown which standbys have a commit; null if it is known. */
+  private static @Nullable String whyQuorumUnknown(
+      PreFailoverTopology preFailoverTopology, SynchronousStandbys synchronous) {
+    String level = preFailoverTopology.waited().level();
+    if (level.isEmpty()) {
+      return "the primary was never reached, so its synchronous replication settings are unknown";
+    }
+    if (preFailoverTopology.waited().standbyNames().isBlank()) {
+      return "replication is asynchronous";
+    }
+    if (level.equals(SynchronousCommitConfig.RECENTLY_CHANGED)) {
+      return "the synchronous replication settings took effect only recently, and too few"
+          + " standbys are known to have the earlier commits";
+    }
+    if (level.equals(ServerSettingsSql.UNREAD)) {
+      return "the server's synchronous_commit is unknown, because the monitoring role"
+          + " overrides it and cannot read the server's value; RESET it for the role, or run"
+          + " docs/roles.sql";
+    }
+    if (!ON_DISK.contains(level)) {
+      return "commits do not wait for a standby to flush them: synchronous_commit is " + level;
+    }
+    return synchronous.anyReceiver()
+        ? "synchronous_standby_names matches any receiver (*), including those outside"
+            + " the inventory; list the standbys by name"
+        : null;
+  }
+
+  /** Describes the loss and the policy's limit. */
+  public static String whyNotAllowed(DataLoss loss, Policy policy) {
+    return loss.describe()
+        + "; the policy's data loss limit is "
+        + UnitFormat.bytes(policy.maxLossBytes());
+  }
+
+  private static DataLoss atRisk(PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn known, String why) {
+    return new DataLoss.AtRisk(lacking(preFailoverTopology, candidate, known), why);
+  }
+
+  /**
+   * @param known the highest position of any standby; the primary wrote at least that much
+   */
+  private static long lacking(PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn known) {
+    return preFailoverTopology.position().max(known).bytesAheadOf(candidate.position());
+  }
+}

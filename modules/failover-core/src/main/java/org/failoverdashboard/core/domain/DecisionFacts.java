@@ -1,0 +1,340 @@
+package org.failoverdashboard.core.domain;
+
+import static java.util.Comparator.naturalOrder;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.DecisionContext;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that the failover rules test, computed once per snapshot.
+ *
+ * @param electorate null if no primary is published
+ * @param candidates as last observed; positions are read again after the standbys are detached
+ * @param loss the possible data loss of promoting the first candidate; null if none is eligible
+ */
+public record DecisionFacts(
+    DecisionSnapshot snapshot,
+    @Nullable PreFailoverTopology electorate,
+    List<PromotionCandidate> candidates,
+    @Nullable DataLoss loss,
+    FailoverGuard.Vetoes guards,
+    List<NodeObservations> writable) {
+  static final String NOT_PROVED = "not-proved";
+  static final String SEEN_BY_OTHERS = "seen-by-others";
+
+  public static DecisionFacts of(DecisionSnapshot snapshot) {
+    return of(snapshot, FailoverGuard.vetoes(snapshot));
+  }
+
+  /** Returns whether the best candidate may lack data and the policy would promote it anyway. */
+  static boolean acceptsPossibleLoss(DecisionSnapshot snapshot) {
+    DecisionFacts facts = of(snapshot, new FailoverGuard.Vetoes(List.of(), List.of()));
+    DataLoss loss = facts.loss();
+    return loss != null && !loss.isExcluded() && facts.lossRefused().isEmpty();
+  }
+
+  private static DecisionFacts of(DecisionSnapshot snapshot, FailoverGuard.Vetoes guards) {
+    PreFailoverTopology preFailoverTopology = electorate(snapshot).orElse(null);
+    List<NodeObservations> writable =
+        snapshot.observations().nodes().stream()
+            .filter(node -> acceptsWrites(snapshot, node))
+            .toList();
+    if (preFailoverTopology == null) {
+      return new DecisionFacts(snapshot, null, List.of(), null, guards, writable);
+    }
+    List<StandbyPosition> readings = readings(snapshot);
+    List<PromotionCandidate> candidates = CandidateSelector.of(preFailoverTopology, readings);
+    DataLoss loss =
+        candidates.stream()
+            .filter(PromotionCandidate::eligible)
+            .findFirst()
+            .map(best -> DataLossEstimator.of(preFailoverTopology, readings, best))
+            .orElse(null);
+    return new DecisionFacts(snapshot, preFailoverTopology, candidates, loss, guards, writable);
+  }
+
+  /**
+   * Returns the topology as of the primary's last observation; empty without a published primary.
+   */
+  public static Optional<PreFailoverTopology> electorate(DecisionSnapshot snapshot) {
+    return snapshot
+        .observations()
+        .primary()
+        .map(primary ->
+            primary
+                .lastKnown()
+                .filter(state -> !state.inRecovery())
+                .map(state -> seen(snapshot, primary.node().id(), state))
+                .orElseGet(() -> neverSeen(snapshot, primary.node().id())));
+  }
+
+  private static PreFailoverTopology seen(DecisionSnapshot snapshot, NodeId primary, ServerState state) {
+    return new PreFailoverTopology(
+        snapshot.observations().cluster(),
+        primary,
+        state.systemIdentifier(),
+        state.position(),
+        state.timeline(),
+        commitConfig(snapshot, state),
+        mayLive(snapshot.observations(), snapshot.diagnosis()),
+        snapshot.circumstances().order());
+  }
+
+  /** Returns the synchronous commit settings that a node in this state has as the primary. */
+  static SynchronousCommitConfig commitConfig(DecisionSnapshot snapshot, ServerState state) {
+    return new SynchronousCommitConfig(
+        state.synchronousStandbyNames(),
+        state.waitsSince() == null ? state.synchronousCommit() : SynchronousCommitConfig.RECENTLY_CHANGED,
+        state.senders().stream().map(ServerState.Sender::name).toList(),
+        snapshot.observations().nodes().stream()
+            .collect(Collectors.toMap(seen -> seen.node().id(), NodeObservations::receiverName)),
+        state.exempt() == null ? List.of() : state.exempt());
+  }
+
+  private static PreFailoverTopology neverSeen(DecisionSnapshot snapshot, NodeId primary) {
+    List<StandbyPosition> readings = readings(snapshot);
+    return new PreFailoverTopology(
+        snapshot.observations().cluster(),
+        primary,
+        database(snapshot),
+        readings.stream().map(StandbyPosition::position).max(naturalOrder()).orElse(Lsn.ZERO),
+        readings.stream().map(StandbyPosition::timeline).max(naturalOrder()).orElse(0),
+        SynchronousCommitConfig.UNKNOWN,
+        mayLive(snapshot.observations(), snapshot.diagnosis()),
+        snapshot.circumstances().order());
+  }
+
+  /** Whether the primary may still be running. A host that does not respond proves nothing. */
+  public static boolean mayLive(ClusterObservations seen, Diagnosis diagnosis) {
+    return diagnosis.kind() != Diagnosis.Kind.PRIMARY_DEAD
+        || seen.primary().filter(DecisionFacts::silent).isPresent();
+  }
+
+  /**
+   * Whether the primary has been unavailable for the silence limit while every responding standby
+   * is detached. A detached standby cannot serve as a witness.
+   */
+  public static boolean allWitnessesDetached(
+      ClusterObservations seen, Diagnosis diagnosis, long nowNanos) {
+    long limit = seen.cluster().policy().silenceLimit().toNanos();
+    boolean lost =
+        seen.primary().stream()
+            .flatMapToLong(primary -> primary.unusableSince().stream())
+            .anyMatch(since -> nowNanos - since >= limit);
+    List<ServerState> answering =
+        seen.others().stream().flatMap(node -> node.current().stream()).toList();
+    return lost
+        && diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED
+        && !answering.isEmpty()
+        && answering.stream().allMatch(state -> state.inRecovery() && !state.hasUpstream());
+  }
+
+  private static boolean silent(NodeObservations primary) {
+    return primary.latest() == null
+        || primary
+            .failure()
+            .filter(failed -> failed.kind().meaning() != FailureKind.Meaning.DEAD_AT_ONCE)
+            .isPresent();
+  }
+
+  Policy policy() {
+    return cluster().policy();
+  }
+
+  Cluster cluster() {
+    return snapshot.observations().cluster();
+  }
+
+  DecisionContext circumstances() {
+    return snapshot.circumstances();
+  }
+
+  Diagnosis.Kind diagnosis() {
+    return snapshot.diagnosis().kind();
+  }
+
+  @Nullable ManualFailoverRequest order() {
+    return circumstances().order();
+  }
+
+  List<GuardVeto> vetoes() {
+    return guards.standing();
+  }
+
+  /** Whether the cluster has the given diagnosis and no failover is required. */
+  boolean diagnosedWithoutFailover(Diagnosis.Kind kind) {
+    return diagnosis() == kind && !failoverRequired();
+  }
+
+  /** Whether a failover is required, regardless of guards. */
+  boolean failoverRequired() {
+    return switch (diagnosis()) {
+      case PRIMARY_DEAD -> seenBy().isEmpty() || ManualFailoverRequest.isOverridden(order(), SEEN_BY_OTHERS);
+      case WRITES_STALLED ->
+          order() != null
+              || (policy().onWritesStalled() == FailureResponse.FAIL_OVER
+                  && !snapshot.observations().primaryOutOfSpace());
+      case PRIMARY_SUSPECTED, PRIMARY_UNREACHABLE, PRIMARY_REJECTING, NO_PRIMARY ->
+          ManualFailoverRequest.isOverridden(order(), NOT_PROVED);
+      case HEALTHY, DEGRADED, COMMITS_STALLED, FOLLOWING, TWO_PRIMARIES, UNKNOWN -> false;
+    };
+  }
+
+  /** Whether a failover whose record was lost left every standby detached. */
+  boolean standbysLeftDetached() {
+    return diagnosedWithoutFailover(Diagnosis.Kind.PRIMARY_SUSPECTED)
+        && !cluster().paused()
+        && allWitnessesDetached(snapshot.observations(), snapshot.diagnosis(), snapshot.nowNanos());
+  }
+
+  /** Returns the standbys that may have been promoted: those unreachable or in maintenance. */
+  List<String> unverifiableStandbys() {
+    return snapshot.observations().others().stream()
+        .filter(node -> node.current().isEmpty() || node.node().maintenance())
+        .map(node -> node.node().name())
+        .toList();
+  }
+
+  /** Returns the instances that can reach the primary. */
+  List<String> seenBy() {
+    return snapshot.votes().stream().filter(InstanceVote::reachesPrimary).map(InstanceVote::observer).toList();
+  }
+
+  /** Returns the refusal caused by diverged timelines, if any. */
+  Optional<FailoverRefusal> competingHistories() {
+    return electorate == null
+        ? Optional.empty()
+        : TimelineDivergence.competing(electorate, readings(snapshot), snapshot.observations());
+  }
+
+  /** Returns the refusal caused by possible data loss, if any. */
+  Optional<FailoverRefusal> lossRefused() {
+    return electorate == null || loss == null
+        ? Optional.empty()
+        : DataLossEstimator.refused(loss, electorate, policy());
+  }
+
+  /** Returns the nodes other than the published primary that accept writes. */
+  List<NodeObservations> unpublishedWriters() {
+    return writable.stream().filter(node -> !published(node)).toList();
+  }
+
+  /** Whether the published primary accepts writes. */
+  boolean primaryWrites() {
+    return writable.stream().anyMatch(this::published);
+  }
+
+  /** Returns the writable node that has replaced the published primary, judging by server state. */
+  Optional<NodeObservations> successor() {
+    return SuccessorDetector.of(snapshot.observations(), diagnosis(), snapshot.nowNanos())
+        .filter(NodeObservations::acceptsWrites);
+  }
+
+  /**
+   * Whether the published primary accepts writes while the node that replaced it is unresponsive.
+   */
+  boolean successorIsUnresponsive() {
+    return primaryWrites()
+        && unpublishedWriters().isEmpty()
+        && SuccessorDetector.of(snapshot.observations(), diagnosis(), snapshot.nowNanos()).isPresent();
+  }
+
+  /** The timeline on which the published primary was last seen; 0 when it never was. */
+  int publishedTimeline() {
+    return snapshot
+        .observations()
+        .primary()
+        .flatMap(NodeObservations::lastKnown)
+        .map(ServerState::timeline)
+        .orElse(0);
+  }
+
+  /** Returns the published primary's system identifier; empty if unknown. */
+  String publishedDatabase() {
+    return database(snapshot);
+  }
+
+  private boolean published(NodeObservations node) {
+    return node.node().id().equals(cluster().primary());
+  }
+
+  /** A primary diagnosed as dead is not writable, even in a what-if snapshot where it responds. */
+  private static boolean acceptsWrites(DecisionSnapshot snapshot, NodeObservations node) {
+    boolean dead =
+        snapshot.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD
+            && node.node().id().equals(snapshot.observations().cluster().primary());
+    return node.acceptsWrites() && !dead;
+  }
+
+  /**
+   * Returns the positions of the responding standbys that have the primary's system identifier. If
+   * the primary was never observed, all standbys must have the same one.
+   */
+  private static List<StandbyPosition> readings(DecisionSnapshot snapshot) {
+    String database = database(snapshot);
+    return snapshot.observations().others().stream()
+        .flatMap(node ->
+            node
+                .current()
+                .filter(ServerState::inRecovery)
+                .filter(state -> state.systemIdentifier().equals(database))
+                .map(state -> reading(snapshot, node, state))
+                .stream())
+        .toList();
+  }
+
+  static StandbyPosition reading(DecisionSnapshot snapshot, NodeObservations node, ServerState state) {
+    ReplayProgress replayProgress = state.recovery();
+    boolean complete = replayProgress == null || replayProgress.complete();
+    return new StandbyPosition(
+            node.node(),
+            state.position(),
+            state.timeline(),
+            state.replayPaused(),
+            complete ? StandbyPosition.Extent.WHOLE : StandbyPosition.Extent.REPLAYING,
+            replayProgress == null ? null : replayProgress.heldUpBy())
+        .checkedAgainst(snapshot.observations().expectedPosition(node));
+  }
+
+  private static String database(DecisionSnapshot snapshot) {
+    return snapshot
+        .observations()
+        .primary()
+        .flatMap(NodeObservations::lastKnown)
+        .map(ServerState::systemIdentifier)
+        .orElseGet(() -> databaseOfAll(snapshot));
+  }
+
+  private static String databaseOfAll(DecisionSnapshot snapshot) {
+    List<String> all =
+        snapshot.observations().others().stream()
+            .flatMap(node -> node.current().map(ServerState::systemIdentifier).stream())
+            .distinct()
+            .toList();
+    return all.size() == 1 ? all.getFirst() : "";
+  }
+}

@@ -1,0 +1,211 @@
+package org.failoverdashboard.core.domain;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.DecisionContext;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.jspecify.annotations.Nullable;
+
+/** The safety checks that can block a failover even though the primary is down. */
+public enum FailoverGuard {
+  PAUSED("resume the cluster", snapshot -> paused(cluster(snapshot))),
+
+  AUTOMATIC_FAILOVER_OFF(
+      "enable automatic failover in the policy, or fail over manually",
+      snapshot ->
+          policy(snapshot).automaticFailover()
+              ? null
+              : "automatic failover is disabled in the policy"),
+
+  PRIMARY_IN_MAINTENANCE(
+      "take the primary out of maintenance",
+      snapshot ->
+          primaryInMaintenance(snapshot)
+              .map(node -> "the primary is in maintenance" + Suspension.describe(node.maintainedBy()))
+              .orElse(null)),
+
+  PRIMARY_NEVER_SEEN(
+      "fail over manually and accept possible data loss",
+      snapshot ->
+          snapshot.observations().primary().flatMap(NodeObservations::lastKnown).isEmpty()
+              ? "this instance has never reached the primary, so its replication settings"
+                  + " are unknown"
+              : null),
+
+  NOT_LEADING(
+      "no action is needed: the leader instance performs the failover",
+      snapshot ->
+          circumstances(snapshot).controlDatabaseUp() && !circumstances(snapshot).leading()
+              ? "another instance is the leader"
+              : null),
+
+  CONTROL_DATABASE_DOWN(
+      "make the control database available again",
+      snapshot ->
+          circumstances(snapshot).controlDatabaseUp()
+              ? null
+              : "the control database is unavailable, and a failover cannot start without"
+                  + " it; if you promote a standby yourself, clients are routed to it"),
+
+  WARM_UP(
+      "wait, or fail over manually",
+      snapshot -> policy(snapshot).warmUp().minus(circumstances(snapshot).sinceStart()),
+      snapshot ->
+          "monitoring started less than %s ago (the policy's warm-up period)"
+              .formatted(UnitFormat.time(policy(snapshot).warmUp()))),
+
+  COOL_DOWN(
+      "wait, or fail over manually",
+      snapshot -> {
+        Duration since = circumstances(snapshot).sinceLastFailover();
+        return since == null ? Duration.ZERO : policy(snapshot).coolDown().minus(since);
+      },
+      snapshot ->
+          "the last failover ended less than %s ago (the policy's cool-down period)"
+              .formatted(UnitFormat.time(policy(snapshot).coolDown()))),
+
+  SHUTDOWN_GRACE(
+      "start the primary, wait, or fail over now",
+      FailoverDelays::afterShutdown,
+      snapshot ->
+          "the primary was shut down normally, and the policy waits %s for it to restart"
+              .formatted(UnitFormat.time(policy(snapshot).shutdownGrace()))),
+  DATA_LOSS_DELAY(
+      "start the primary, wait, or fail over now",
+      FailoverDelays::beforeDataLoss,
+      snapshot ->
+          "a failover may lose data, so the policy waits %s for the primary to return"
+              .formatted(UnitFormat.time(policy(snapshot).dataLossDelay()))),
+  NOT_ENOUGH_OBSERVERS(
+      "start more instances, lower observers_required in the policy, or fail over manually",
+      snapshot -> {
+        long agreeing = snapshot.votes().stream().filter(vote -> agrees(snapshot, vote)).count();
+        int required = circumstances(snapshot).requiredVotes(policy(snapshot).observersRequired());
+        boolean asked = !ManualFailoverRequest.isOverridden(circumstances(snapshot).order(), DecisionFacts.NOT_PROVED);
+        return asked && agreeing < required
+            ? "%d of %d required instances confirm that the primary has failed"
+                .formatted(agreeing, required)
+            : null;
+      }),
+
+  /** When many clusters fail at once, a network problem on the monitoring side is more likely. */
+  STORM_BRAKE(
+      "release the mass-failover circuit breaker, or fail over manually",
+      snapshot -> {
+        MassFailure massFailure = circumstances(snapshot).storm();
+        return massFailure == null ? null : massFailure.describe();
+      });
+
+  /** The active vetoes, and those that an operator overrode. */
+  record Vetoes(List<GuardVeto> standing, List<GuardVeto> lifted) {}
+
+  /**
+   * The guards that can become active during a failover. The others are checked only at its start,
+   * except leadership, which every write to the failover log checks.
+   */
+  private static final Set<FailoverGuard> STANDING =
+      EnumSet.of(PAUSED, PRIMARY_IN_MAINTENANCE, STORM_BRAKE);
+
+  private final String override;
+  private final Function<DecisionSnapshot, @Nullable String> reason;
+
+  /** The time until the guard expires; null if it does not expire. */
+  private final @Nullable Function<DecisionSnapshot, Duration> remaining;
+
+  FailoverGuard(String override, Function<DecisionSnapshot, @Nullable String> reason) {
+    this.override = override;
+    this.reason = reason;
+    this.remaining = null;
+  }
+
+  /** Creates a guard that expires. Its reason is recorded once, so it must stay true until then. */
+  FailoverGuard(
+      String override, Function<DecisionSnapshot, Duration> remaining, Function<DecisionSnapshot, String> reason) {
+    this.override = override;
+    this.remaining = remaining;
+    this.reason =
+        snapshot -> remaining.apply(snapshot).isPositive() ? reason.apply(snapshot) : null;
+  }
+
+  String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  String override() {
+    return override;
+  }
+
+  /** Evaluates all guards, whether or not the primary is down. */
+  static Vetoes vetoes(DecisionSnapshot snapshot) {
+    ManualFailoverRequest failoverRequest = circumstances(snapshot).order();
+    Map<Boolean, List<GuardVeto>> byLifted =
+        Arrays.stream(values())
+            .flatMap(guard -> guard.veto(snapshot))
+            .collect(Collectors.partitioningBy(veto -> ManualFailoverRequest.isOverridden(failoverRequest, veto.guard())));
+    return new Vetoes(
+        byLifted.getOrDefault(false, List.of()), byLifted.getOrDefault(true, List.of()));
+  }
+
+  /** Describes the cluster's pause; null if it is not paused. */
+  static @Nullable String paused(Cluster cluster) {
+    return cluster.paused()
+        ? "the cluster is paused by an operator" + Suspension.describe(cluster.pausedBy())
+        : null;
+  }
+
+  /** The primary, while it is in maintenance. */
+  static Optional<Node> primaryInMaintenance(DecisionSnapshot snapshot) {
+    return snapshot.observations().primary().map(NodeObservations::node).filter(Node::maintenance);
+  }
+
+  private static boolean agrees(DecisionSnapshot snapshot, InstanceVote vote) {
+    return vote.confirmsFailure()
+        || (snapshot.diagnosis().kind() == Kind.WRITES_STALLED
+            && vote.diagnosis() == Kind.WRITES_STALLED);
+  }
+
+  /** The vetoes that still forbid a promotion once a failover has begun. */
+  public static List<GuardVeto> vetoesDuringFailover(DecisionSnapshot snapshot) {
+    return STANDING.stream().flatMap(guard -> guard.veto(snapshot)).toList();
+  }
+
+  private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {
+    String because = reason.apply(snapshot);
+    Long passesInMs = remaining == null ? null : Long.valueOf(remaining.apply(snapshot).toMillis());
+    return because == null
+        ? Stream.empty()
+        : Stream.of(new GuardVeto(id(), because, override, passesInMs));
+  }
+
+  private static Cluster cluster(DecisionSnapshot snapshot) {
+    return snapshot.observations().cluster();
+  }
+
+  private static Policy policy(DecisionSnapshot snapshot) {
+    return cluster(snapshot).policy();
+  }
+
+  private static DecisionContext circumstances(DecisionSnapshot snapshot) {
+    return snapshot.circumstances();
+  }
+}

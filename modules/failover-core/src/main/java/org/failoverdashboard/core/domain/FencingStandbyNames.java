@@ -1,0 +1,180 @@
+package org.failoverdashboard.core.domain;
+
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds and parses the {@code synchronous_standby_names} value that fences a server. No standby
+ * matches it, so no commit is acknowledged. The value embeds the previous settings, so they can be
+ * restored without other records.
+ *
+ * <p>Roles and sessions cannot override this setting. They bypass the fence only by turning off
+ * both {@code synchronous_commit} and read-only mode, through settings ({@link #BYPASSING_OWNERS}) or in a
+ * session ({@link #ASYNCHRONOUS_OWNERS}).
+ */
+public final class FencingStandbyNames {
+  private static final String MARK = "failover-dashboard: nobody, ";
+
+  /** A fence uses term 0. Earlier releases wrote {@code fenced}. */
+  private static final Pattern FORM =
+      Pattern.compile(
+          Pattern.quote(MARK)
+              + "(?:term 0|term (\\d+)|fenced)(?:, synchronous_commit was (\\w+))?(?:, instead of (.*))?",
+          Pattern.DOTALL);
+
+  /**
+   * Selects the roles and databases whose settings bypass the fence: {@code setrole} and {@code
+   * setdatabase} (0 for any), {@code owner} and {@code remedy}. A switchover may lose their writes.
+   */
+  public static final String BYPASSING_OWNERS =
+      """
+      select greatest(w.setrole, r.setrole) as setrole,
+             greatest(w.setdatabase, r.setdatabase) as setdatabase,
+             w.owner, 'ALTER ' || w.owner || ' RESET synchronous_commit' as remedy
+      from ({own}) r join ({own}) w
+        on (r.setrole = w.setrole or r.setrole = 0 or w.setrole = 0)
+        and (r.setdatabase = w.setdatabase or r.setdatabase = 0 or w.setdatabase = 0)
+      where r.name = 'default_transaction_read_only' and r.off
+        and w.name = 'synchronous_commit' and w.off\
+      """
+          .replace("{own}", ServerSettingsSql.OF_OWNERS);
+
+  /**
+   * Selects the roles and databases with asynchronous commits, with the columns of {@link #BYPASSING_OWNERS}.
+   * Their sessions bypass the fence by switching to read-write.
+   */
+  public static final String ASYNCHRONOUS_OWNERS =
+      """
+      select setrole, setdatabase, owner,
+             'ALTER ' || owner || ' RESET synchronous_commit' as remedy
+      from (%s) own where name = 'synchronous_commit' and off\
+      """
+          .formatted(ServerSettingsSql.OF_OWNERS);
+
+  /**
+   * Selects the enabled subscriptions: {@code datname}, {@code subname} and {@code remedy}. Their
+   * workers bypass the fence, and confirmed rows are never sent again (PostgreSQL's worker.c,
+   * get_flush_position).
+   */
+  private static final String SUBSCRIPTIONS =
+      """
+      select d.datname, s.subname,
+             format('ALTER SUBSCRIPTION %I DISABLE', s.subname) as remedy
+      from pg_subscription s join pg_database d on d.oid = s.subdbid
+      where s.subenabled\
+      """;
+
+  /**
+   * Also selects pglogical and spock subscriptions. From another database they are visible only
+   * through their worker names, which end with the database and subscription IDs
+   * (pglogical_worker.c, {@code pglogical_worker_register}).
+   */
+  public static final String EVERY_SUBSCRIPTION =
+      SUBSCRIPTIONS
+          + """
+
+          union all
+          select datname, extension || ' ' || id,
+                 format('SELECT %s(sub_name) FROM %s.subscription WHERE sub_id = %s',
+                   case extension when 'spock' then 'spock.sub_disable'
+                     else 'pglogical.alter_subscription_disable' end, extension, id)
+          from (select datname, split_part(backend_type, ' ', 1) as extension,
+                       split_part(backend_type, ':', 2) as id
+                from pg_stat_activity where backend_type ~ '^(pglogical|spock) apply ') workers\
+          """;
+
+  private FencingStandbyNames() {}
+
+  /**
+   * Builds the value for a switchover.
+   *
+   * @param stored the value in {@code postgresql.auto.conf}, or null; if it is a fence, its
+   *     embedded settings are preserved
+   */
+  public static String encode(@Nullable String stored, long term) {
+    return encode(stored, null, OptionalLong.of(term));
+  }
+
+  /**
+   * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0, so
+   * that earlier releases can remove it.
+   *
+   * @param commit the previous {@code synchronous_commit}, if that is replaced too
+   */
+  public static String encode(
+      @Nullable String stored, @Nullable String commit, OptionalLong term) {
+    String before = stored == null ? "" : stored;
+    String names = isFencingValue(before) ? replaced(before) : stored;
+    String carried = replacedCommit(before);
+    String level = carried == null ? commit : carried;
+    String name =
+        MARK
+            + "term "
+            + term.orElse(0)
+            + (level == null ? "" : ", synchronous_commit was " + level)
+            + (names == null ? "" : ", instead of " + names);
+    return "\"" + name.replace("\"", "\"\"") + "\"";
+  }
+
+  /** Whether the value is a fencing value. */
+  public static boolean isFencingValue(String names) {
+    return form(names).matches();
+  }
+
+  /** Whether the value belongs to the switchover of that term. */
+  public static boolean belongsToTerm(String names, long term) {
+    OptionalLong its = termOf(names);
+    return its.isPresent() && its.getAsLong() == term;
+  }
+
+  /** Whether the server is quiesced for a switchover. */
+  static boolean isQuiesced(ServerState state) {
+    return !state.inRecovery()
+        && state.readOnly()
+        && termOf(state.synchronousStandbyNames()).isPresent();
+  }
+
+  /** Whether the server is fenced or quiesced. */
+  public static boolean isFenced(ServerState state) {
+    return !state.inRecovery() && state.readOnly() && isFencingValue(state.synchronousStandbyNames());
+  }
+
+  /** Returns the switchover term in the value, if any. */
+  public static OptionalLong termOf(String names) {
+    String term = part(names, 1);
+    return term == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(term));
+  }
+
+  /** Returns the embedded previous value, or null. */
+  public static @Nullable String replaced(String names) {
+    return part(names, 3);
+  }
+
+  /**
+   * Returns the value that applies after unfencing. A manually rejoined primary keeps its fence
+   * until it is promoted.
+   */
+  public static String withoutFence(String names) {
+    return isFencingValue(names) ? Objects.requireNonNullElse(replaced(names), "") : names;
+  }
+
+  /** What {@code synchronous_commit} was before it was replaced as well; null when it was not. */
+  public static @Nullable String replacedCommit(String names) {
+    return part(names, 2);
+  }
+
+  private static @Nullable String part(String names, int group) {
+    Matcher form = form(names);
+    return form.matches() ? form.group(group) : null;
+  }
+
+  private static Matcher form(String names) {
+    boolean quoted = names.length() > 1 && names.startsWith("\"") && names.endsWith("\"");
+    return FORM.matcher(quoted ? names.substring(1, names.length() - 1).replace("\"\"", "\"") : "");
+  }
+}

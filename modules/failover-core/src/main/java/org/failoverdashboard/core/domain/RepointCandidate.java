@@ -1,0 +1,263 @@
+package org.failoverdashboard.core.domain;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning;
+import org.failoverdashboard.monitoring.api.observations.LastWalMessage;
+import org.failoverdashboard.monitoring.api.observations.WalLineage;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reachable standby that may have to be repointed to the published primary. It may have missed a
+ * failover, been left detached, or lost its upstream in a cascade.
+ *
+ * @param primary the published primary, which accepts writes
+ */
+public record RepointCandidate(
+    ClusterObservations cluster, NodeObservations standby, NodeObservations primary) {
+  private static final Set<Meaning> GONE =
+      EnumSet.of(Meaning.DEAD_AT_ONCE, Meaning.DEAD_AFTER_SILENCE);
+
+  /** Time for an upstream host to reboot, so that intended cascades are preserved. */
+  private static final Duration RESTARTED = Duration.ofMinutes(1);
+
+  /** The shorter wait that applies while commits lack synchronous standbys. */
+  private static final Duration AWAITED = Duration.ofSeconds(4);
+
+  /**
+   * Returns the standbys that receive no WAL from a writable primary, except those in maintenance.
+   */
+  public static List<RepointCandidate> disconnected(ClusterObservations seen) {
+    return standbys(seen).stream().filter(RepointCandidate::lost).toList();
+  }
+
+  /**
+   * Returns the standbys that stream through another standby, by design or after a missed failover.
+   */
+  public static List<RepointCandidate> cascades(ClusterObservations seen) {
+    return standbys(seen).stream()
+        .filter(node -> node.isOfItsDatabase() && node.follows() && node.upstreamStandby().isPresent())
+        .toList();
+  }
+
+  /** Returns the standbys that stream directly from the published primary. */
+  public static List<RepointCandidate> direct(ClusterObservations seen) {
+    return standbys(seen).stream()
+        .filter(node -> node.isOfItsDatabase() && node.follows() && node.isFedByPrimary())
+        .toList();
+  }
+
+  private static List<RepointCandidate> standbys(ClusterObservations seen) {
+    NodeObservations primary = seen.primary().orElse(null);
+    if (primary == null || seen.cluster().paused() || !primary.acceptsWrites()) {
+      return List.of();
+    }
+    return seen.others().stream()
+        .filter(node -> !node.node().maintenance() && node.current().isPresent())
+        .map(node -> new RepointCandidate(seen, node, primary))
+        .toList();
+  }
+
+  /** A cascading standby changes timeline together with its upstream. */
+  private boolean lost() {
+    return isOfItsDatabase() && !follows() && upstreamStandby().isEmpty();
+  }
+
+  private boolean isOfItsDatabase() {
+    return state().inRecovery() && state().systemIdentifier().equals(database());
+  }
+
+  private boolean follows() {
+    Receiver receiver = state().receiver();
+    return receiver != null && receiver.streaming() && receiver.timeline() >= timeline(primary);
+  }
+
+  private boolean isFedByPrimary() {
+    Receiver receiver = state().receiver();
+    return upstreamStandby().isEmpty()
+        && ((receiver != null && isAt(primary.node(), receiver.from()))
+            || cluster.sends(primary, standby));
+  }
+
+  /** Returns its upstream standby, if any. */
+  public Optional<Node> upstreamStandby() {
+    return upstreamStandby(cluster, standby);
+  }
+
+  static Optional<Node> upstreamStandby(ClusterObservations cluster, NodeObservations standby) {
+    HostPort from =
+        standby
+            .current()
+            .map(ServerState::receiver)
+            .filter(Receiver::streaming)
+            .map(Receiver::from)
+            .orElse(null);
+    return cluster.others().stream()
+        .filter(relay -> !relay.node().equals(standby.node()) && relays(relay))
+        .filter(relay -> isAt(relay.node(), from) || cluster.sends(relay, standby))
+        .map(NodeObservations::node)
+        .findFirst();
+  }
+
+  private static boolean relays(NodeObservations node) {
+    return node.current()
+        .filter(ServerState::inRecovery)
+        .map(ServerState::receiver)
+        .filter(Receiver::streaming)
+        .isPresent();
+  }
+
+  private static boolean isAt(Node node, @Nullable HostPort address) {
+    return node.address().equals(address) || node.replicationAddress().equals(address);
+  }
+
+  public Node node() {
+    return standby.node();
+  }
+
+  /** The system identifier that all copies of the primary's database share. */
+  public String database() {
+    return stateOf(primary).systemIdentifier();
+  }
+
+  /**
+   * Whether it needs repointing: it is on an old timeline, or its upstream is down or a former
+   * primary. Repointing does not fix password or network problems.
+   *
+   * @param upstream its non-empty {@code primary_conninfo}
+   */
+  public boolean hasWrongUpstream(ConnectionString upstream, long nowNanos) {
+    boolean leftBehind = state().timeline() < timeline(primary);
+    if (isCascade(upstream)) {
+      return leftBehind && hasReplayedItsOwn();
+    }
+    return leftBehind
+        || named(upstream)
+            .anyMatch(node ->
+                isLost(node, nowNanos)
+                    || node.lastKnown().filter(known -> !known.inRecovery()).isPresent());
+  }
+
+  /** Whether its configured upstream is another streaming standby. */
+  public boolean isCascade(ConnectionString upstream) {
+    return named(upstream).anyMatch(RepointCandidate::relays);
+  }
+
+  /** A standby connects only after it has replayed its local WAL. */
+  private boolean hasReplayedItsOwn() {
+    ReplayProgress replayProgress = state().recovery();
+    return replayProgress == null || replayProgress.complete();
+  }
+
+  /** Also identifies a failed upstream whose address is spelled differently in the inventory. */
+  private Stream<NodeObservations> named(ConnectionString upstream) {
+    List<HostPort> named = upstream.addresses();
+    boolean unchanged =
+        Optional.ofNullable(standby.lastHeard())
+            .map(LastWalMessage::from)
+            .filter(named::contains)
+            .isPresent();
+    return cluster.others().stream()
+        .filter(node -> !node.node().equals(node()))
+        .filter(node ->
+            named.stream().anyMatch(address -> isAt(node.node(), address))
+                || (unchanged && cluster.sentLast(node, standby)));
+  }
+
+  private boolean isLost(NodeObservations feeder, long nowNanos) {
+    boolean awaited = stateOf(primary).commitsLackStandbys();
+    Duration limit = awaited ? AWAITED : RESTARTED;
+    return (awaited || !feeder.node().maintenance())
+        && feeder.failure().filter(failed -> GONE.contains(failed.kind().meaning())).isPresent()
+        && nowNanos - feeder.unusableSince().orElse(nowNanos) >= limit.toNanos();
+  }
+
+  /**
+   * Returns why repointing is unsafe, if it is.
+   *
+   * <p>PostgreSQL rejects a timeline that forked before the standby's position (xlogrecovery.c,
+   * {@code rescanLatestTimeLine}; walsender.c, {@code StartReplication}), but cannot distinguish
+   * two timelines with the same ID.
+   *
+   * @param ambiguous timeline IDs that two promotions have used
+   */
+  public Optional<String> obstacle(Set<Integer> ambiguous) {
+    int own = state().timeline();
+    String leader = primary.node().name();
+    WalLineage.Fork fork = cluster.fork(standby).orElse(null);
+    if (fork != null) {
+      return Optional.of(
+          "its history diverges from that of %s on timeline %d at %s"
+              .formatted(leader, fork.timeline(), fork.at()));
+    }
+    if (own > timeline(primary)) {
+      return Optional.of("it is on timeline %d, which %s never was on".formatted(own, leader));
+    }
+    if (ambiguous.contains(own)) {
+      return Optional.of("two servers were promoted to its timeline %d".formatted(own));
+    }
+    boolean unknown = standby.lineage().isEmpty() || primary.lineage().isEmpty();
+    return unknown && own > 1 && own == timeline(primary)
+        ? Optional.of(
+            "cannot verify that its timeline %d matches that of %s: pg_wal/%08X.history must exist"
+                    .formatted(own, leader, own)
+                + " on both nodes, and reading it requires GRANT EXECUTE ON FUNCTION"
+                + " pg_read_file(text, bigint, bigint, boolean)")
+        : Optional.empty();
+  }
+
+  /**
+   * Whether it continued on the former primary's timeline past the fork. Divergence caused by
+   * another promotion is left to an operator.
+   */
+  public boolean hasDiverged(Set<Integer> ambiguous) {
+    int own = state().timeline();
+    return own < timeline(primary)
+        && !ambiguous.contains(own)
+        && cluster.fork(standby).filter(fork -> fork.timeline() == own).isPresent();
+  }
+
+  /**
+   * Whether its data can be replaced without destroying the only copy of an acknowledged commit.
+   *
+   * @param whole the timelines that ended without data loss
+   */
+  public boolean isSafeToRebuild(Set<Integer> whole) {
+    return whole.contains(state().timeline())
+        || cluster.others().stream()
+            .flatMap(node -> node.current().stream())
+            .anyMatch(this::isHeldByOldPrimary);
+  }
+
+  /** Another standby does not count, because it may be rebuilt at the same time. */
+  private boolean isHeldByOldPrimary(ServerState other) {
+    return !other.inRecovery()
+        && other.systemIdentifier().equals(state().systemIdentifier())
+        && other.timeline() == state().timeline()
+        && other.position().compareTo(state().position()) >= 0;
+  }
+
+  private ServerState state() {
+    return stateOf(standby);
+  }
+
+  private static ServerState stateOf(NodeObservations node) {
+    return node.current().orElseThrow();
+  }
+
+  private static int timeline(NodeObservations node) {
+    return stateOf(node).timeline();
+  }
+}

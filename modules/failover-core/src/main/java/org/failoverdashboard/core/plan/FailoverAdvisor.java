@@ -1,0 +1,34 @@
+package org.failoverdashboard.core.plan;
+
+import java.util.Optional;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Gives a running failover access to the current monitoring and leadership state. */
+public interface FailoverAdvisor {
+  /**
+   * Returns the veto that now forbids the promotion, if any. Performs no I/O.
+   *
+   * @param preFailoverTopology includes the overrides of a manual request
+   */
+  Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology);
+
+  /** Whether this instance is the leader. Performs no I/O. */
+  boolean isLeader();
+
+  /**
+   * Whether the promotion candidate is proven dead, by the same standard of votes and witnesses as
+   * the former primary. May take seconds.
+   */
+  boolean isProvenDead(Node promoted) throws InterruptedException;
+
+  /**
+   * Reports that the node accepts writes. Starts a probe in the background, so that its synchronous
+   * settings are known if it fails soon.
+   */
+  void onWritable(Node promoted);
+
+  /** Reports that the standby streams from the promoted node and can act as its witness. */
+  void onStreaming(Node standby, Node promoted);
+}

@@ -1,0 +1,38 @@
+package org.failoverdashboard.core.plan;
+
+import java.util.Collection;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/** Receives the progress events of a failover. Methods must not block. */
+public interface FailoverListener {
+  /** A step is about to be taken; its intent is recorded. */
+  void intended(FailoverStep step, Collection<Node> nodes);
+
+  /** A step could not be taken. */
+  void failed(FailoverStep step, Node node, String reason);
+
+  /** The former primary provably cannot acknowledge further commits. */
+  void fenced(String how);
+
+  /** The fence is not proven, but the policy allows the failover to continue. */
+  void notFenced(String why);
+
+  /**
+   * @param loss null if a previous attempt assessed it
+   */
+  void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss);
+
+  /** A real write was acknowledged. */
+  void writable(Node node);
+
+  /** A write is durable locally, but commits are waiting for a synchronous standby. */
+  void awaitingStandby(Node node);
+
+  void published(Node node);
+
+  /** Reports which standbys stream from the new primary and which do not yet. */
+  void streamingAgain(Collection<Node> streaming, Collection<Node> missing);
+}

@@ -1,0 +1,57 @@
+package org.failoverdashboard.core.plan;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * The log of a failover's intents and outcome in the control database.
+ *
+ * <p>Invariant: a write succeeds only while this instance holds the lease with the claim's token.
+ * Otherwise it throws and records nothing.
+ */
+public interface FailoverLog {
+  /**
+   * The timeout for recording an intent, which may be committed regardless. It is shorter than the
+   * 2.5 s for which the lease stays valid locally, so that the leader can still release a quiesced
+   * primary.
+   */
+  Duration WRITE_TIMEOUT = Duration.ofMillis(1_500);
+
+  /** Atomically records the intent to run these steps on these nodes. */
+  void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException;
+
+  /**
+   * Records the intent to detach these standbys. A previously stored upstream is kept.
+   *
+   * @param upstreams each standby's {@code primary_conninfo}, which is stored encrypted
+   */
+  void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException;
+
+  /**
+   * Returns the last known {@code primary_conninfo}, or an empty string. Uses a cached value while
+   * the control database is unavailable.
+   */
+  String lastUpstream(Node standby) throws FailoverLogException;
+
+  /** Returns the recorded progress. */
+  FailoverProgress progress(FailoverClaim claim) throws FailoverLogException;
+
+  /**
+   * Publishes the primary of the claim's term.
+   *
+   * @param nothingLost whether it provably holds all acknowledged commits
+   */
+  void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException;
+
+  /** The new primary's commits wait for a synchronous standby that does not exist yet. */
+  void awaitsStandby(FailoverClaim claim) throws FailoverLogException;
+
+  /** Marks the failover as completed. */
+  void completed(FailoverClaim claim) throws FailoverLogException;
+
+  /** Marks the failover as abandoned. */
+  void abandoned(FailoverClaim claim, String reason) throws FailoverLogException;
+}

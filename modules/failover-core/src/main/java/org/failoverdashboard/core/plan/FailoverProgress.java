@@ -1,0 +1,39 @@
+package org.failoverdashboard.core.plan;
+
+import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recorded progress of an unfinished failover.
+ *
+ * @param promoting the last node whose promotion was intended; null if none
+ * @param fencing whether the former primary may have been fenced
+ * @param upstreams the original upstream of each detached standby
+ * @param heldBack whether the candidate has since been fenced and reattached
+ */
+public record FailoverProgress(
+    @Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams, boolean heldBack) {
+  /** Nothing was done yet. */
+  public static final FailoverProgress NONE = new FailoverProgress(null, false, Map.of());
+
+  public FailoverProgress {
+    upstreams = Map.copyOf(upstreams);
+  }
+
+  public FailoverProgress(@Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams) {
+    this(promoting, fencing, upstreams, false);
+  }
+
+  /**
+   * Returns a copy without the intent to promote, for a promotion that provably will not happen.
+   */
+  public FailoverProgress withoutPromotion() {
+    return new FailoverProgress(null, fencing, upstreams);
+  }
+
+  public Optional<NodeId> promotingNode() {
+    return Optional.ofNullable(promoting);
+  }
+}

@@ -1,0 +1,162 @@
+package org.failoverdashboard.core.plan;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+
+/** The operations that failovers and switchovers run on PostgreSQL nodes. All are idempotent. */
+public interface NodeOperations {
+  /** The timeline and WAL position of a node just after its promotion. */
+  record Promoted(int timeline, Lsn position) {}
+
+  /**
+   * The replication source of a standby.
+   *
+   * @param connection its {@code primary_conninfo}; empty if it is detached
+   * @param database its system identifier
+   * @param manager the name of another failover manager; empty if none is detected
+   */
+  record Upstream(String connection, String database, String manager) {
+    public Upstream(String connection, String database) {
+      this(connection, database, "");
+    }
+  }
+
+  /** Reads the standby's upstream without changing anything. */
+  Upstream upstream(Node standby) throws NodeOperationException;
+
+  /** Empties its {@code primary_conninfo}, waits until its receiver is gone, reads its position. */
+  StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException, InterruptedException;
+
+  /**
+   * Keeps a standby that has lost its primary from reconnecting, without writing to its disk, and
+   * returns its final position. {@link #repoint}, {@link #reattach} or a restart ends the pause.
+   */
+  default StandbyPosition pauseReplication(Node standby, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    throw new NodeOperationException(false, "replication cannot be paused on " + standby.name());
+  }
+
+  /**
+   * Reads a detached standby again, once nothing would delay its promotion or the timeout expires.
+   */
+  StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) throws NodeOperationException, InterruptedException;
+
+  /**
+   * Promotes a standby and waits until it has left recovery. Terminates sessions that block replay.
+   * Refuses a standby that is no longer detached.
+   *
+   * @throws PromotionTimeoutException on timeout; the promotion remains pending
+   */
+  Promoted promote(Node standby, Duration patience) throws NodeOperationException, InterruptedException;
+
+  /** How far a write was acknowledged. */
+  enum WriteDurability {
+    /** Acknowledged like a client's commit. */
+    ACKNOWLEDGED,
+    /** It is durable on the primary itself; commits wait for a synchronous standby. */
+    LOCAL
+  }
+
+  /**
+   * Commits a test write.
+   *
+   * @param standbys whether to wait for the synchronous standbys; if false, {@code ACKNOWLEDGED}
+   *     means that none is configured
+   */
+  WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+      throws NodeOperationException, InterruptedException;
+
+  /**
+   * Repoints a standby, and waits until it streams a later timeline.
+   *
+   * @param upstream its previous {@code primary_conninfo}, in which host and port are replaced
+   * @param after the timeline that the new primary has left
+   */
+  void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+      throws NodeOperationException, InterruptedException;
+
+  /**
+   * Makes a former primary read-only, blocks the acknowledgement of commits and terminates its
+   * sessions. {@link #unfence} reverts this.
+   *
+   * @return the number of terminated sessions
+   */
+  int fence(Node node) throws NodeOperationException;
+
+  /**
+   * The result of fencing a former primary permanently.
+   *
+   * @param sessions the number of terminated sessions
+   * @param closed the executed statements that removed ways to bypass the fence
+   * @param open the statements that could not be executed
+   */
+  record PermanentFenceResult(int sessions, List<String> closed, List<String> open) {
+    /** Describes what was done and what an operator still has to do. */
+    public String describe() {
+      return sessions
+          + " sessions ended"
+          + (closed.isEmpty() ? "" : "; executed: " + String.join("; ", closed))
+          + (open.isEmpty()
+              ? ""
+              : "; to complete the fence, run as a superuser on that node: "
+                  + String.join("; ", open));
+    }
+  }
+
+  /** Fences a replaced primary permanently. May make catalog changes that only a rejoin reverts. */
+  default PermanentFenceResult fencePermanently(Node node) throws NodeOperationException {
+    return new PermanentFenceResult(fence(node), List.of(), List.of());
+  }
+
+  /**
+   * Fences a standby with a pending promotion.
+   *
+   * @return whether it was still in recovery when the fence took effect; otherwise it may have
+   *     accepted writes
+   */
+  boolean fenceInRecovery(Node standby) throws NodeOperationException, InterruptedException;
+
+  /** Lets a fenced primary accept writes again. */
+  void unfence(Node node) throws NodeOperationException;
+
+  /**
+   * Stops all writes on a primary for a switchover, by fencing it and terminating its sessions.
+   *
+   * @param term the switchover's term, which {@link #release} must match
+   * @return a WAL position that covers every acknowledged commit
+   */
+  Lsn quiesce(Node primary, long term, Duration patience)
+      throws NodeOperationException, InterruptedException;
+
+  /**
+   * Terminates the WAL senders for these standby names, and waits for them to exit.
+   *
+   * @return the number of senders
+   */
+  int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException;
+
+  /**
+   * Waits until the standby has received WAL up to the position or the timeout expires, and returns
+   * its position.
+   */
+  Lsn catchUp(Node standby, Lsn position, Duration patience)
+      throws NodeOperationException, InterruptedException;
+
+  /** Reverts {@link #quiesce}, unless the primary has since been quiesced in another term. */
+  void release(Node primary, long term) throws NodeOperationException;
+
+  /**
+   * Changes {@code synchronous_standby_names}, which also affects waiting commits.
+   *
+   * @param before the expected value; a different value may be a fence, and is not changed
+   * @param names the new value; empty for asynchronous replication
+   */
+  void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException;
+
+  /** Restores the standby's {@code primary_conninfo}. */
+  void reattach(Node standby, String upstream) throws NodeOperationException;
+}

@@ -1,0 +1,199 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
+
+import java.util.List;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
+
+/** Advisory checks for archives, slots, certificates and passwords. They block nothing. */
+final class MaintenanceChecks {
+  static final List<ReadinessCheck> ROWS =
+      List.of(
+          new ReadinessCheck(
+              "archive-first",
+              WORTH_KNOWING,
+              "a standby has a restore_command",
+              facts ->
+                  facts
+                      .standbys()
+                      .filter(standby -> standby.setting("restore_command").equals("true"))
+                      .map(standby -> Hit.on(standby, "", "")),
+              "{node} runs restore_command about six times during promotion, so a slow"
+                  + " archive delays a failover and can make a switchover roll back.",
+              "Measure how long restore_command takes for a missing file. If it takes"
+                  + " seconds, clear it before a switchover and reload (restart before"
+                  + " PostgreSQL 14).",
+              "ALTER SYSTEM SET restore_command = ''" + RELOAD),
+          new ReadinessCheck(
+              "lost-slot",
+              WORTH_KNOWING,
+              "a replication slot is invalidated",
+              ofAll(Kind.LOST_SLOT),
+              "The slot {name} on {node} is invalidated ({value}): its consumer cannot"
+                  + " resume streaming and may need to be rebuilt.",
+              "Terminate its WAL sender, if any, and drop the slot. Given the"
+                  + " privilege, Failover Dashboard recreates standby slots within a minute,"
+                  + " unless that would disconnect the only synchronous standby.",
+              "SELECT pg_terminate_backend(active_pid), pg_sleep(0.005) FROM pg_replication_slots"
+                  + " WHERE slot_name = '{name}' AND active;\n"
+                  + "SELECT pg_drop_replication_slot('{name}')"),
+          new ReadinessCheck(
+              "xmin-slot",
+              WORTH_KNOWING,
+              "an unused slot on a standby holds back VACUUM",
+              facts -> facts.standbys().flatMap(standby -> hitsOn(standby, Kind.XMIN_SLOT)),
+              "The unused slot {name} on {node} holds back VACUUM on the primary, which"
+                  + " causes table bloat.",
+              "Restart the standby that uses the slot. Drop the slot only if it is no"
+                  + " longer needed, because its standby would need a new base backup.",
+              "SELECT pg_drop_replication_slot('{name}')"),
+          new ReadinessCheck(
+              "other-slot-stays",
+              WORTH_KNOWING,
+              "an external consumer streams from the primary using a slot that a"
+                  + " standby lacks",
+              StandbyFindings::otherSlotsLacking,
+              "{node} lacks the slot {name}, used by an external consumer such as a"
+                  + " backup tool, which would stop and miss WAL after a failover.",
+              "Create the slot right after a failover, before the consumer reconnects,"
+                  + " and take a new base backup. Creating it earlier would retain WAL"
+                  + " indefinitely.",
+              "SELECT pg_create_physical_replication_slot('{name}', true)"),
+          new ReadinessCheck(
+              "logical-slot-stays",
+              WORTH_KNOWING,
+              "the primary has a logical slot that a standby does not have ready",
+              facts ->
+                  facts
+                      .standbys()
+                      .flatMap(standby -> StandbyFindings.logicalSlotsLacking(facts, standby)),
+              "{node} lacks the logical slots {name}: after its promotion, subscribers"
+                  + " and change data capture would stop or miss rows.",
+              "On PostgreSQL 17 or later, set failover = true on the slot. On the"
+                  + " standby, set sync_replication_slots, hot_standby_feedback,"
+                  + " primary_slot_name and a dbname in primary_conninfo. On older versions,"
+                  + " use pg_failover_slots or recreate the slots on the new primary before"
+                  + " clients write.",
+              null),
+          new ReadinessCheck(
+              "subscribers-would-wait",
+              WORTH_KNOWING,
+              "synchronized_standby_slots of a standby names the slot by which it streams itself,"
+                  + " or one that it lacks",
+              facts -> facts.standbys().flatMap(StandbyFindings::blockingSynchronizedSlots),
+              "If {node} is promoted, its logical subscribers may stall:"
+                  + " synchronized_standby_slots makes them wait for {name}.",
+              "List only the slots of the other nodes. pg_basebackup copies this"
+                  + " setting from the primary.",
+              "ALTER SYSTEM SET synchronized_standby_slots = '{value}'" + RELOAD),
+          new ReadinessCheck(
+              "slot-sync-waits",
+              WORTH_KNOWING,
+              "a standby on 17.0 to 17.9 or 18.0 to 18.3 has sync_replication_slots on,"
+                  + " and the Failover Dashboard role is not a superuser",
+              facts ->
+                  facts
+                      .standbys()
+                      .filter(MaintenanceChecks::waitsForSlotSync)
+                      .map(standby -> Hit.on(standby, "", "")),
+              "{node} could take up to 15 minutes to promote if the primary hangs,"
+                  + " because Failover Dashboard cannot terminate its slot sync worker.",
+              "Update to 17.10 or 18.4, or make the Failover Dashboard role a superuser.",
+              null),
+          new ReadinessCheck(
+              "other-locales",
+              WORTH_KNOWING,
+              "a standby sorts text by another version of the C library than the primary",
+              StandbyFindings::collationMismatches,
+              "{node} uses glibc {name} collations, and the primary uses {value}. If"
+                  + " the sort orders differ, as across version 2.28, indexes can miss rows"
+                  + " and allow duplicates after promotion.",
+              "Run the same operating system release on all nodes, or REINDEX each"
+                  + " database after the switchover, before clients write.",
+              null),
+          new ReadinessCheck(
+              "unlogged-tables",
+              WORTH_KNOWING,
+              "the primary has unlogged tables, which are not replicated",
+              facts ->
+                  facts.primary().stream()
+                      .flatMap(primary -> primary.all(Kind.UNLOGGED))
+                      .flatMap(found ->
+                          facts
+                              .standbys()
+                              .map(standby -> Hit.on(standby, found.name(), found.value()))),
+              "If {node} is promoted, the unlogged tables in these databases will be"
+                  + " empty: {name}.",
+              "Use ALTER TABLE ... SET LOGGED on tables that must survive a failover."
+                  + " This query lists the unlogged tables of a database.",
+              "SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'"),
+          new ReadinessCheck(
+              "prepared-transaction",
+              WORTH_KNOWING,
+              "the primary has prepared transactions",
+              ofPrimary(Kind.PREPARED),
+              "{node} has prepared transactions ({name}), which keep their locks on a"
+                  + " new primary until they are committed or rolled back.",
+              "Roll back any abandoned ones in database {value}.",
+              "ROLLBACK PREPARED '{name}'"),
+          new ReadinessCheck(
+              "certificate-ends",
+              WORTH_KNOWING,
+              "a server certificate expires within 30 days",
+              ofAll(Kind.CERTIFICATE),
+              "The certificate of {node} expires on {name}, after which standbys and"
+                  + " clients that verify it cannot connect.",
+              "Renew it, and reload.",
+              "SELECT pg_reload_conf()"),
+          new ReadinessCheck(
+              "password-ends",
+              WORTH_KNOWING,
+              "a monitoring or replication password expires within 30 days",
+              facts ->
+                  facts.primary().stream()
+                      .flatMap(primary -> primary.all(Kind.PASSWORD_END))
+                      .map(role -> Hit.everywhere(role.name(), role.value())),
+              "The password of {name} expires on {value}, after which monitoring or"
+                  + " replication connections using it will fail.",
+              "Change the password, also in the inventory, or extend its validity.",
+              "ALTER ROLE \"{name}\" VALID UNTIL 'infinity'"),
+          new ReadinessCheck(
+              "no-fsync",
+              WORTH_KNOWING,
+              "a server has fsync off",
+              facts ->
+                  facts
+                      .answered()
+                      .filter(server -> server.setting("fsync").equals("off"))
+                      .map(server -> Hit.on(server, "", "")),
+              "{node} has fsync off, so a power failure can lose commits and corrupt"
+                  + " its data.",
+              "Enable fsync unless all data can be recreated.",
+              "ALTER SYSTEM SET fsync = on" + RELOAD),
+          new ReadinessCheck(
+              "archiving-fails",
+              WORTH_KNOWING,
+              "a server's last attempt to archive WAL failed",
+              ofAll(Kind.ARCHIVE_FAILURE),
+              "{node} failed to archive WAL at {value}: WAL accumulates until the disk"
+                  + " is full and the server stops.",
+              "Check the server log for archive_command errors.",
+              "SELECT * FROM pg_stat_archiver"));
+
+  private MaintenanceChecks() {}
+
+  /** As a promotion did before 17.10 and 18.4 (slotsync.c, {@code ShutDownSlotSync}). */
+  private static boolean waitsForSlotSync(ServerInspection standby) {
+    int version = standby.first(Kind.SERVER).map(Fact::value).map(Integer::valueOf).orElse(0);
+    return standby.setting("sync_replication_slots").equals("on")
+        && (version < 170_010 || (version >= 180_000 && version < 180_004))
+        && standby.missing(PrivilegeQueries.SUPERUSERS).findAny().isPresent();
+  }
+}

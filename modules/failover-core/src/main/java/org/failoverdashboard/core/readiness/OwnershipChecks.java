@@ -1,0 +1,172 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+
+/** Checks whether this installation, another one, or another tool manages the cluster. */
+final class OwnershipChecks {
+  static final String WATCHED = "watched-only";
+  static final String MANAGED = "managed-elsewhere";
+  static final String HELD = "held-elsewhere";
+  static final String TAKEN = "taken-over";
+  static final String PATRONI = "patroni";
+
+  static final List<ReadinessCheck> ROWS =
+      List.of(
+          new ReadinessCheck(
+              WATCHED,
+              FORBIDS_BOTH,
+              "the role may not promote or repoint any server",
+              facts -> facts.acts().lacksPrivileges() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
+              "This cluster is monitored only: Failover Dashboard has no privileges to"
+                  + " change it.",
+              "No action is needed if another system handles failover, as on a managed"
+                  + " service. Otherwise grant failover_act from docs/roles.sql to the"
+                  + " Failover Dashboard role.",
+              null),
+          new ReadinessCheck(
+              MANAGED,
+              FORBIDS_BOTH,
+              "a server shows that Patroni, repmgrd, pg_auto_failover, stolon or CloudNativePG fails"
+                  + " it over",
+              facts ->
+                  facts
+                      .acts()
+                      .managers()
+                      .map(found ->
+                          Hit.everywhere(found.name() + " (" + found.value() + ")", found.more())),
+              "This cluster is monitored only, because it is managed by {name} and two"
+                  + " failover managers can cause data loss.",
+              "Keep using {value}, or stop that manager on every node. Failover"
+                  + " Dashboard takes over about 30 seconds after it stops.",
+              null),
+          new ReadinessCheck(
+              PATRONI,
+              FORBIDS_FAILOVER,
+              "the cluster has a Patroni REST API address",
+              facts -> patroni(facts).map(it -> Hit.everywhere("", "")),
+              "Patroni handles failover for this cluster, and operations requested here"
+                  + " are forwarded to it.",
+              "No action is needed. If you have removed Patroni, clear the cluster's"
+                  + " patroni field so that Failover Dashboard takes over.",
+              null),
+          new ReadinessCheck(
+              "patroni-undeclared",
+              WORTH_KNOWING,
+              "Patroni manages the cluster, and its REST API address is not configured",
+              facts ->
+                  facts
+                      .acts()
+                      .managers()
+                      .filter(found -> found.name().equals("Patroni"))
+                      .map(found -> Hit.everywhere(facts.cluster().name(), "")),
+              "A switchover cannot be requested here because the Patroni REST API"
+                  + " address is not configured.",
+              "Set this for {name} in the inventory: patroni: https://{host}:8008. Keep"
+                  + " {host} as a literal placeholder. See docs/patroni.md.",
+              null),
+          new ReadinessCheck(
+              "patroni-silent",
+              FORBIDS_SWITCHOVER,
+              "Patroni responds on no node",
+              facts ->
+                  patroni(facts)
+                      .flatMap(it -> Stream.ofNullable(it.silence()))
+                      .map(why -> Hit.everywhere("", why)),
+              "Patroni is not responding, so operations cannot be requested here and"
+                  + " automatic failover may not work.",
+              "Check that Patroni is running and that the cluster's patroni field is"
+                  + " correct. Error: {value}.",
+              null),
+          new ReadinessCheck(
+              "patroni-paused",
+              FORBIDS_FAILOVER,
+              "Patroni is paused",
+              facts ->
+                  patroni(facts).filter(PatroniCluster::paused).map(it -> Hit.everywhere("", "")),
+              "Patroni is paused and will not replace a failed primary.",
+              "After the maintenance, resume the cluster here or with patronictl resume.",
+              null),
+          new ReadinessCheck(
+              "patroni-not-paused",
+              FORBIDS_FAILOVER,
+              "the cluster is paused here, and Patroni is not",
+              facts ->
+                  patroni(facts)
+                      .filter(
+                          it -> facts.cluster().paused() && !it.paused() && it.silence() == null)
+                      .map(it -> Hit.everywhere("", "")),
+              "This cluster is paused here but not in Patroni, so Patroni can still"
+                  + " fail it over.",
+              "Pause the cluster here again, which also pauses Patroni, or resume it.",
+              null),
+          new ReadinessCheck(
+              "patroni-member",
+              LONG_WAY_BACK,
+              "Patroni reports that a server is not running",
+              facts -> members(facts, it -> !it.healthy()),
+              "{node} is unavailable: its Patroni state is {value}.",
+              "Check the Patroni log on that host. Use patronictl reinit to rebuild a"
+                  + " standby.",
+              null),
+          new ReadinessCheck(
+              "patroni-restart",
+              WORTH_KNOWING,
+              "Patroni says that a server has a restart pending",
+              facts -> members(facts, Member::pendingRestart),
+              "{node} has setting changes that require a restart.",
+              "Schedule a restart, standbys first: patronictl restart --pending.",
+              null),
+          new ReadinessCheck(
+              HELD,
+              FORBIDS_BOTH,
+              "the servers carry the ownership marker of another installation",
+              facts ->
+                  facts.acts().foreignMarker().stream()
+                      .map(ownershipMarker ->
+                          Hit.everywhere(
+                              ownershipMarker.installation() + ", instance " + ownershipMarker.observer(),
+                              facts.cluster().name())),
+              "This cluster is monitored only, because another installation of Failover"
+                  + " Dashboard manages it: {name}.",
+              "No action is needed if this is a test installation. To manage the"
+                  + " cluster from here, use POST /api/v1/clusters/{value}/take-over. The"
+                  + " other installation then only monitors it.",
+              null),
+          new ReadinessCheck(
+              TAKEN,
+              FORBIDS_BOTH,
+              "the cluster was taken over from another installation a moment ago",
+              facts ->
+                  facts.acts().title().fresh() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
+              "This cluster was just taken over and is monitored only until the"
+                  + " previous installation has had time to notice.",
+              "Wait 90 seconds after the takeover.",
+              null));
+
+  private OwnershipChecks() {}
+
+  static Stream<PatroniCluster> patroni(ReadinessContext facts) {
+    return Stream.ofNullable(facts.acts().patroni());
+  }
+
+  static Stream<Hit> members(ReadinessContext facts, Predicate<Member> which) {
+    return patroni(facts)
+        .flatMap(it ->
+            facts.cluster().nodes().stream()
+                .flatMap(node ->
+                    it.member(node).filter(which).stream()
+                        .map(member -> new Hit(Optional.of(node), "", member.state()))));
+  }
+}

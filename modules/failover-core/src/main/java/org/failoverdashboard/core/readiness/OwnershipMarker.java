@@ -1,0 +1,59 @@
+package org.failoverdashboard.core.readiness;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A marker on a cluster's servers that names the installation managing them, so that other
+ * installations do not interfere.
+ *
+ * @param installation the id in its control database
+ * @param cluster the cluster's id there; terms are comparable only within one id
+ * @param taken the number of takeovers; the highest wins
+ * @param term the term in which this server was published as primary
+ * @param observer the instance that wrote the marker, for display
+ */
+public record OwnershipMarker(UUID installation, UUID cluster, int taken, long term, String observer) {
+  /** Sorts the effective marker last. */
+  static final Comparator<OwnershipMarker> LATEST =
+      Comparator.comparingInt(OwnershipMarker::taken)
+          .thenComparing(OwnershipMarker::installation)
+          .thenComparingLong(OwnershipMarker::term);
+
+  /** The prefix of every marker. */
+  public static final String MARK = "held by failover-dashboard ";
+
+  private static final Pattern FORM =
+      Pattern.compile(
+          Pattern.quote(MARK)
+              + "([0-9a-f-]{36}), cluster ([0-9a-f-]{36}), taken (\\d{1,9}), term (\\d{1,18}), by (.*)");
+
+  /** Returns whether both markers have the same installation and cluster. */
+  boolean hasSameOwner(OwnershipMarker other) {
+    return installation.equals(other.installation) && cluster.equals(other.cluster);
+  }
+
+  /** Returns the text stored on the server. */
+  public String text() {
+    return MARK
+        + "%s, cluster %s, taken %d, term %d, by %s"
+            .formatted(installation, cluster, taken, term, observer);
+  }
+
+  /** Parses a marker; empty for other text or an unknown format. */
+  public static Optional<OwnershipMarker> parse(String text) {
+    Matcher form = FORM.matcher(text);
+    return form.matches()
+        ? Optional.of(
+            new OwnershipMarker(
+                UUID.fromString(form.group(1)),
+                UUID.fromString(form.group(2)),
+                Integer.parseInt(form.group(3)),
+                Long.parseLong(form.group(4)),
+                form.group(5)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,24 @@
+package org.failoverdashboard.core.readiness;
+
+import java.util.UUID;
+
+/**
+ * This installation's record of its ownership of a cluster.
+ *
+ * @param installation its id
+ * @param taken the number of its last takeover; 0 if none
+ * @param fresh the takeover is so recent that the previous owner may not have noticed
+ * @param acted it has started a failover or switchover, or is about to
+ * @param acting one of its instances is running one now
+ */
+public record OwnershipRecord(UUID installation, int taken, boolean fresh, boolean acted, boolean acting) {
+  /** Returns the record for a cluster that the installation has never changed or taken over. */
+  public static OwnershipRecord of(UUID installation) {
+    return new OwnershipRecord(installation, 0, false, false, false);
+  }
+
+  /** Returns this record as it is when an operation starts. */
+  public OwnershipRecord aboutToAct() {
+    return new OwnershipRecord(installation, taken, fresh, true, true);
+  }
+}

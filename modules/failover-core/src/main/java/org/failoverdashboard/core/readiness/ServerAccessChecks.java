@@ -1,0 +1,219 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+
+/**
+ * Checks that a standby exists and that Failover Dashboard can connect to and reconfigure each
+ * server.
+ */
+final class ServerAccessChecks {
+  private static final String UPSTREAM = "primary_conninfo";
+
+  static final List<ReadinessCheck> ROWS =
+      List.of(
+          new ReadinessCheck(
+              "no-standby",
+              FORBIDS_BOTH,
+              "the cluster has one node",
+              facts ->
+                  facts.cluster().nodes().size() == 1
+                      ? Stream.of(Hit.everywhere("", ""))
+                      : Stream.empty(),
+              "The cluster has no standby to fail over to.",
+              "Set up a standby and add it to the cluster.",
+              null),
+          new ReadinessCheck(
+              "password-refused",
+              FORBIDS_BOTH,
+              "a server rejects the password on a new connection",
+              refused("28P01"),
+              "{node} rejects the password of Failover Dashboard, so it cannot be"
+                  + " promoted or fenced.",
+              "Update the node's password in the inventory. A standby with delayed or"
+                  + " paused replay expects the old password until it replays the change."
+                  + " Server message: {value}.",
+              null),
+          new ReadinessCheck(
+              "not-admitted",
+              FORBIDS_BOTH,
+              "a server does not authorize a new connection",
+              refused("28000"),
+              "{node} does not authorize connections from Failover Dashboard, so it"
+                  + " cannot be promoted or fenced.",
+              "Add an entry to its pg_hba.conf and reload. Server message: {value}.",
+              "SELECT pg_reload_conf()"),
+          new ReadinessCheck(
+              "no-sign-in",
+              FORBIDS_BOTH,
+              "a new connection or the inspection query fails for another reason",
+              facts ->
+                  facts.servers().stream()
+                      .filter(server -> !server.answered() && !server.refused("28P01", "28000"))
+                      .map(ServerAccessChecks::refusal),
+              "{node} is unavailable, so it cannot be promoted or reconfigured.",
+              "Check that the server is running and reachable from Failover Dashboard."
+                  + " Error: {value}.",
+              null),
+          new ReadinessCheck(
+              "alter-system-off",
+              FORBIDS_BOTH,
+              "a server has allow_alter_system off",
+              facts ->
+                  facts
+                      .answered()
+                      .filter(server -> server.setting("allow_alter_system").equals("off"))
+                      .map(server -> Hit.on(server, "", "")),
+              "{node} has ALTER SYSTEM disabled, so it cannot be detached, repointed or"
+                  + " fenced.",
+              "Set allow_alter_system = on in its postgresql.conf, or in the tool that"
+                  + " manages that file, and reload.",
+              "SELECT pg_reload_conf()"),
+          new ReadinessCheck(
+              "alter-system-fails",
+              FORBIDS_BOTH,
+              "ALTER SYSTEM fails or hangs on a server; tested every minute by rewriting an unchanged setting",
+              ofAll(Kind.UNWRITTEN_SETTING),
+              "{node} cannot run ALTER SYSTEM ({name}), so it cannot be detached,"
+                  + " repointed or fenced.",
+              "Free disk space if the disk is full. Make the data directory and"
+                  + " postgresql.auto.conf writable for the PostgreSQL user. Do not mount"
+                  + " that file separately or read-only.",
+              null),
+          new ReadinessCheck(
+              "settings-unreadable",
+              FORBIDS_BOTH,
+              "an error in a server's configuration files makes every reload fail",
+              ofAll(Kind.BROKEN_FILE),
+              "{node} cannot reload its configuration because of an error in {name}"
+                  + " ({value}), so it cannot be detached, repointed or fenced.",
+              "Correct that line and reload. The error would also prevent a restart.",
+              "SELECT pg_reload_conf()"),
+          new ReadinessCheck(
+              "upstream-fixed",
+              FORBIDS_BOTH,
+              "a standby's primary_conninfo is set on the command line",
+              facts -> facts.standbys().flatMap(standby -> fixed(standby, UPSTREAM::equals)),
+              "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
+                  + " it cannot be detached or repointed.",
+              "Remove it from the command line or container arguments, set it with"
+                  + " ALTER SYSTEM, and restart {node}.",
+              null),
+          new ReadinessCheck(
+              "upstream-unreadable",
+              FORBIDS_BOTH,
+              "a standby's primary_conninfo cannot be parsed",
+              facts ->
+                  facts
+                      .standbys()
+                      .flatMap(standby ->
+                          standby
+                              .all(Kind.UNREADABLE_UPSTREAM)
+                              .map(found -> Hit.on(standby, found.name(), ""))),
+              "{node} cannot be detached or repointed: {name}.",
+              "Write its primary_conninfo as keyword=value pairs, or as a URI.",
+              null),
+          new ReadinessCheck(
+              "read-only-fixed",
+              FORBIDS_BOTH,
+              "a standby is made read-only on the command line",
+              facts ->
+                  facts
+                      .standbys()
+                      .flatMap(standby -> hitsOn(standby, Kind.COMMAND_LINE))
+                      .filter(hit -> !hit.value().isEmpty()),
+              "{node} has {name} = on in its command line, which overrides ALTER"
+                  + " SYSTEM, so it would stay read-only after promotion.",
+              "Remove it from the command line or container arguments, and restart {node}.",
+              null),
+          new ReadinessCheck(
+              "fence-fixed",
+              FORBIDS_SWITCHOVER,
+              "a setting that fencing changes is on the primary's command line",
+              facts ->
+                  facts.primary().stream()
+                      .flatMap(server -> fixed(server, name -> !name.equals(UPSTREAM))),
+              "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
+                  + " it cannot be fenced in a switchover or after a failover.",
+              "Remove it from the command line or container arguments and set it with"
+                  + " ALTER SYSTEM. Then pause the cluster and restart {node}.",
+              null),
+          new ReadinessCheck(
+              "right-to-promote",
+              FORBIDS_BOTH,
+              "the Failover Dashboard role lacks a privilege required for promotion",
+              missing(
+                  "read-settings",
+                  "promote",
+                  "reload",
+                  "read-settings-files",
+                  "set-primary-conninfo"),
+              "The Failover Dashboard role lacks privileges that every failover needs:"
+                  + " {name}.",
+              "Grant them as a superuser on the primary, in the database that Failover"
+                  + " Dashboard connects to. The grants replicate to the standbys.",
+              "{value}"),
+          new ReadinessCheck(
+              "right-to-fence",
+              FORBIDS_SWITCHOVER,
+              "the Failover Dashboard role lacks a privilege required for fencing",
+              missing(
+                  "end-sessions",
+                  "set-synchronous-standby-names",
+                  "set-default-transaction-read-only"),
+              "The Failover Dashboard role lacks privileges needed to fence a primary"
+                  + " in a switchover or after a failover: {name}.",
+              "Grant them as a superuser on the primary, in the database that Failover"
+                  + " Dashboard connects to. The grants replicate to the standbys.",
+              "{value}"),
+          new ReadinessCheck(
+              "right-to-see",
+              WORTH_KNOWING,
+              "the Failover Dashboard role lacks an optional monitoring privilege",
+              missing("watch", "read-histories", "read-access-rules", "set-wal-receiver-timeout"),
+              "Monitoring is limited because the Failover Dashboard role lacks optional"
+                  + " privileges: {name}.",
+              "For full monitoring, grant them as a superuser on the primary, in the"
+                  + " database that Failover Dashboard connects to.",
+              "{value}"));
+
+  private ServerAccessChecks() {}
+
+  private static Function<ReadinessContext, Stream<Hit>> refused(String sqlState) {
+    return facts ->
+        facts.servers().stream()
+            .filter(server -> server.refused(sqlState))
+            .map(ServerAccessChecks::refusal);
+  }
+
+  private static Hit refusal(ServerInspection server) {
+    return Hit.on(
+        server,
+        "",
+        server.refusal() == null ? "" : server.refusal().message().replaceFirst("\\.$", ""));
+  }
+
+  /** Privileges replicate to the standbys, so a missing one is reported once for the cluster. */
+  private static Function<ReadinessContext, Stream<Hit>> missing(String... rights) {
+    return facts ->
+        facts
+            .answered()
+            .flatMap(server -> server.missing(rights))
+            .filter(right -> !right.grant().startsWith("allow_alter_system"))
+            .map(right -> Hit.everywhere(right.neededFor(), right.grant()));
+  }
+
+  private static Stream<Hit> fixed(ServerInspection server, Predicate<String> which) {
+    return hitsOn(server, Kind.COMMAND_LINE).filter(hit -> which.test(hit.name()));
+  }
+}

@@ -1,0 +1,231 @@
+package org.failoverdashboard.core.readiness;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.NodePrivilege;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of inspecting a server over a new connection.
+ *
+ * @param refusal why the connection or query failed; null on success
+ * @param rights the privileges of the Failover Dashboard role
+ * @param facts all other results, see {@link Fact}
+ */
+public record ServerInspection(
+    Node node, @Nullable Refusal refusal, List<NodePrivilege> rights, List<Fact> facts) {
+
+  /**
+   * @param sqlState as PostgreSQL or the driver gives it
+   * @param message the server's own words
+   */
+  public record Refusal(String sqlState, String message) {}
+
+  /** Every setting that is asked for; {@link #setting} knows no other. */
+  public static final List<String> SETTINGS =
+      List.of(
+          "allow_alter_system",
+          "archive_command",
+          "archive_library",
+          "archive_mode",
+          "data_checksums",
+          "default_transaction_read_only",
+          "fsync",
+          "full_page_writes",
+          "max_connections",
+          "max_locks_per_transaction",
+          "max_prepared_transactions",
+          "max_replication_slots",
+          "max_wal_senders",
+          "max_worker_processes",
+          "primary_conninfo",
+          "primary_slot_name",
+          "recovery_min_apply_delay",
+          "recovery_target",
+          "recovery_target_lsn",
+          "recovery_target_name",
+          "recovery_target_time",
+          "recovery_target_timeline",
+          "recovery_target_xid",
+          "restore_command",
+          "sync_replication_slots",
+          "synchronized_standby_slots",
+          "synchronous_commit",
+          "synchronous_standby_names",
+          "wal_level",
+          "wal_log_hints");
+
+  /** One result row; its {@link Kind} defines the columns. */
+  public record Fact(Kind kind, String name, String value, String more) {}
+
+  /** The kinds of inspection results. Each has a query in the failover module. */
+  public enum Kind {
+    /** {@code primary} or {@code standby}, the version number, and the connected role. */
+    SERVER,
+    /** The quoted name of the connected database, and the server's start time. */
+    DATABASE,
+    /** A setting's name, its value in this session, and where it comes from. */
+    SETTING,
+    /** Where its configuration files cannot be read, so that no reload has an effect, and why. */
+    BROKEN_FILE,
+    /** What a server said when a setting was to be written by {@code ALTER SYSTEM}. */
+    UNWRITTEN_SETTING,
+    /**
+     * A managed setting that is fixed on the command line, and whether it makes the server
+     * read-only.
+     */
+    COMMAND_LINE,
+    /**
+     * The startup process's wait event; {@code paused} if replay is paused; and what blocks it: the
+     * {@code archive}, {@code sessions}, or a {@code superuser} session that cannot be terminated.
+     */
+    REPLAY,
+    /** The receiver's {@code application_name}, and the host and the port it streams from. */
+    RECEIVER,
+    /**
+     * A replication client's {@code application_name}, state and address (empty for a Unix socket).
+     */
+    SENDER,
+    /** User, application and process of a session that only superusers can end. */
+    SUPERUSER_SESSION,
+    /**
+     * A physical slot's name, a marker if it retains no WAL, and {@code used} while it is active.
+     */
+    SLOT,
+    /** A slot that keeps no WAL any more, its type, and why. */
+    LOST_SLOT,
+    /** An unused physical slot that holds back VACUUM. */
+    XMIN_SLOT,
+    /** A database with unlogged tables, and how many. */
+    UNLOGGED,
+    /** A logical slot's name, its database, and {@code ready} where it could be used at once. */
+    LOGICAL_SLOT,
+    /** An enabled subscription, its database, and the statement that disables it there. */
+    SUBSCRIPTION,
+    /** A role or database whose settings bypass a fence, and the statement that fixes it. */
+    UNHELD_ROLE,
+    /**
+     * A role or database that is fenced only by the read-only default, and the statement that fixes
+     * it.
+     */
+    LOOSE_ROLE,
+    /** From which byte of the WAL on a primary keeps it. */
+    OLDEST_WAL,
+    /** Up to which byte of the WAL a standby has it. */
+    POSITION,
+    /** A monitoring or replication role, and its password's expiry date. */
+    PASSWORD_END,
+    /** The day on which the server's certificate ends. */
+    CERTIFICATE,
+    /** The host by which standbys would reach it, which its certificate does not name. */
+    OTHER_HOST,
+    /** Its {@code primary_conninfo} lets it stream only from a host that a certificate names. */
+    CHECKS_HOST,
+    /**
+     * The host and port, or {@code *}, of a password file entry; absent if the file cannot be read.
+     */
+    PASSWORD_LINE,
+    /** Its pg_hba.conf allows no replication from other hosts. */
+    STREAMS_TO_NOBODY,
+    /**
+     * A pg_hba.conf replication entry, in file order: address, netmask and method (empty for
+     * reject).
+     */
+    REPLICATION_RULE,
+    /** A host from which clients are signed in to a primary. */
+    CLIENT,
+    /** A pg_hba.conf entry for clients, in the form of {@link #REPLICATION_RULE}. */
+    CLIENT_RULE,
+    /**
+     * {@code restore_command} or {@code recovery_end_command} of a standby whose failure may shut
+     * it down.
+     */
+    FATAL_COMMAND,
+    /** One of these whose program is not there, and that program. */
+    MISSING_PROGRAM,
+    /** The version of the C library by which it sorts text; not told where it sorts by bytes. */
+    LOCALES,
+    /** A prepared transaction's identifier and its database. */
+    PREPARED,
+    /** The WAL file that could not be archived, and since when. */
+    ARCHIVE_FAILURE,
+    /** Why {@code primary_conninfo} cannot be turned towards another server. */
+    UNREADABLE_UPSTREAM,
+    /** Another failover manager, the evidence for it, and its command-line tool. */
+    MANAGER,
+    /** The text of a {@link OwnershipMarker}. */
+    HOLD
+  }
+
+  public ServerInspection {
+    rights = List.copyOf(rights);
+    facts = List.copyOf(facts);
+  }
+
+  /** This inspection with more facts. */
+  public ServerInspection and(List<Fact> more) {
+    return new ServerInspection(
+        node, refusal, rights, Stream.concat(facts.stream(), more.stream()).toList());
+  }
+
+  boolean answered() {
+    return refusal == null;
+  }
+
+  /** Returns whether the connection timed out or broke (SQLSTATE class 08). */
+  public boolean unanswered() {
+    return refusal != null && refusal.sqlState().startsWith("08");
+  }
+
+  boolean refused(String... sqlStates) {
+    return refusal != null && List.of(sqlStates).contains(refusal.sqlState());
+  }
+
+  /** Returns the facts of that kind. */
+  public Stream<Fact> all(Kind kind) {
+    return facts.stream().filter(fact -> fact.kind() == kind);
+  }
+
+  Optional<Fact> first(Kind kind) {
+    return all(kind).findFirst();
+  }
+
+  public boolean inRecovery() {
+    return first(Kind.SERVER).filter(server -> server.name().equals("standby")).isPresent();
+  }
+
+  /**
+   * Empty where the server has no such setting, or does not show it.
+   *
+   * @param name one of {@link #SETTINGS}
+   */
+  String setting(String name) {
+    if (!SETTINGS.contains(name)) {
+      throw new IllegalArgumentException(name + " is not queried; add it to SETTINGS");
+    }
+    return all(Kind.SETTING)
+        .filter(fact -> fact.name().equals(name))
+        .map(Fact::value)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** A setting that is a number; 0 where there is none. */
+  long number(String name) {
+    String value = setting(name);
+    return value.isEmpty() ? 0 : Long.parseLong(value);
+  }
+
+  /** Of a fact that is a number. */
+  Optional<Long> number(Kind kind) {
+    return first(kind).map(Fact::name).filter(text -> !text.isEmpty()).map(Long::valueOf);
+  }
+
+  /** Returns those of the given privileges that the role lacks. */
+  Stream<NodePrivilege> missing(String... wanted) {
+    return rights.stream()
+        .filter(right -> !right.given() && List.of(wanted).contains(right.right()));
+  }
+}

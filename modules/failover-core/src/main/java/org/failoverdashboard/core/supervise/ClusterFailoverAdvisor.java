@@ -1,0 +1,118 @@
+package org.failoverdashboard.core.supervise;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.domain.FailoverGuard;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Gives a running failover the current vetoes, leadership and node health of its cluster. */
+final class ClusterFailoverAdvisor implements FailoverAdvisor {
+  /** Allows for other instances, which need about a second to learn which node to vote on. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long to wait for the witnesses' answers before asking again. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  private enum Verdict {
+    DEAD,
+    ALIVE,
+    OPEN
+  }
+
+  private final ClusterId cluster;
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
+
+  ClusterFailoverAdvisor(ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
+    this.cluster = cluster;
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
+  }
+
+  @Override
+  public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
+    return supervisorContext.watches().cluster(cluster).stream()
+        .flatMap(seen -> FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(seen)).stream())
+        .filter(veto -> !preFailoverTopology.isOverridden(veto.guard()))
+        .findFirst();
+  }
+
+  @Override
+  public boolean isLeader() {
+    return supervisorContext.leadership().leading();
+  }
+
+  @Override
+  public boolean isProvenDead(Node promoted) throws InterruptedException {
+    long deadline = supervisorContext.time().nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
+    Verdict verdict = verdict(promoted);
+    while (verdict == Verdict.OPEN && supervisorContext.time().nanoTime() - deadline < 0) {
+      supervisorContext.time().sleep(POLL_INTERVAL);
+      verdict = verdict(promoted);
+    }
+    return verdict == Verdict.DEAD;
+  }
+
+  @Override
+  public void onWritable(Node promoted) {
+    snapshotFactory.releaseQueueSlot(cluster);
+    supervisorContext.together().begin(List.of(promoted), this::probe);
+  }
+
+  private Node probe(Node node) throws InterruptedException {
+    supervisorContext.watches().probeNow(cluster, List.of(node), PROBE_TIMEOUT);
+    return node;
+  }
+
+  @Override
+  public void onStreaming(Node standby, Node promoted) {
+    supervisorContext.watches().recordStreaming(cluster, standby.id(), promoted.replicationAddress());
+  }
+
+  private Verdict verdict(Node promoted) throws InterruptedException {
+    ClusterObserved now = supervisorContext.watches().cluster(cluster).orElse(null);
+    if (now == null) {
+      return Verdict.OPEN;
+    }
+    List<Node> witnesses =
+        now.observations().nodes().stream()
+            .filter(node -> node.current().isPresent())
+            .map(NodeObservations::node)
+            .filter(node -> !node.equals(promoted))
+            .toList();
+    supervisorContext.watches().probeNow(cluster, witnesses, PROBE_TIMEOUT);
+    ClusterObserved seen =
+        PromotedNodeDiagnoser.diagnose(
+            supervisorContext.watches(), supervisorContext.watches().cluster(cluster).orElse(now), promoted.id());
+    return switch (seen.diagnosis().kind()) {
+      case HEALTHY,
+          DEGRADED,
+          COMMITS_STALLED,
+          WRITES_STALLED,
+          NO_PRIMARY,
+          FOLLOWING,
+          PRIMARY_REJECTING,
+          TWO_PRIMARIES ->
+          Verdict.ALIVE;
+      case PRIMARY_SUSPECTED, PRIMARY_UNREACHABLE, UNKNOWN -> Verdict.OPEN;
+      case PRIMARY_DEAD -> hasRequiredVotes(seen) ? Verdict.DEAD : Verdict.OPEN;
+    };
+  }
+
+  /** Returns whether as many instances confirm the failure as the policy requires. */
+  boolean hasRequiredVotes(ClusterObserved seen) {
+    long agreeing = snapshotFactory.votes(seen).stream().filter(InstanceVote::confirmsFailure).count();
+    return agreeing >= snapshotFactory.observersRequired(seen);
+  }
+}

@@ -1,0 +1,237 @@
+package org.failoverdashboard.core.supervise;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverLog;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warms up the failover and switchover code against stub servers, so that a real failover does not
+ * wait for class loading. It has no side effects.
+ */
+final class FailoverWarmUp {
+  private static final UUID NO_ID = new UUID(0, 0);
+
+  private FailoverWarmUp() {}
+
+  /** Runs everything before the claim: diagnosis, rules, queue and incident. */
+  static void runDetection(DecisionSnapshot snapshot, MonitoringService watches, Time time) {
+    ClusterObservations lost = snapshot.observations();
+    for (NodeObservations node : snapshot.observations().nodes()) {
+      ProbeResult result =
+          node.current()
+              .filter(ServerState::inRecovery)
+              .<ProbeResult>map(ProbeResult.Answered::new)
+              .orElseGet(() -> new ProbeResult.Failed(FailureKind.REFUSED, ""));
+      lost =
+          lost.after(
+              new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
+    }
+    Diagnosis diagnosis = watches.diagnosisOf(lost);
+    new DecisionSnapshot(lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
+        .decide();
+    Decision decision = snapshot.ifPrimaryDied().decide();
+    new FailoverQueue()
+        .tryAdmit(lost.cluster(), List.of(new ClusterObserved(lost, diagnosis)), snapshot.nowNanos());
+    OpenIncident unheard = incident(time);
+    unheard.suspected(diagnosis);
+    unheard.confirmed(decision, diagnosis.evidence());
+  }
+
+  private static OpenIncident incident(Time time) {
+    EventEmitter unheard = new EventEmitter(_ -> {}, () -> NO_ID, time);
+    return new OpenIncident(
+        NO_ID, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), unheard);
+  }
+
+  /** Ends as a failover would end whose every step succeeds. */
+  static FailoverResult run(PreFailoverTopology preFailoverTopology, ParallelExecutor parallelExecutor, Time time)
+      throws InterruptedException {
+    NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
+    return failover(claim(preFailoverTopology, null), nodeOperations, parallelExecutor, time)
+        .begin(Failover.prefetchUpstreams(preFailoverTopology, nodeOperations, parallelExecutor));
+  }
+
+  /** Rehearses a switchover to that standby. */
+  static FailoverResult run(PreFailoverTopology preFailoverTopology, Node target, ParallelExecutor parallelExecutor, Time time)
+      throws InterruptedException {
+    FailoverClaim claim = claim(preFailoverTopology, target.id());
+    NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
+    Failover failover = failover(claim, nodeOperations, parallelExecutor, time);
+    return new Switchover(claim, target, nodeOperations, incident(time).report("", 0), failover, time)
+        .begin();
+  }
+
+  private static FailoverClaim claim(PreFailoverTopology preFailoverTopology, @Nullable NodeId target) {
+    return new FailoverClaim(NO_ID, NO_ID, 0, preFailoverTopology, 0, target);
+  }
+
+  private static Failover failover(FailoverClaim claim, NodeOperations nodeOperations, ParallelExecutor parallelExecutor, Time time) {
+    return new Failover(
+        claim,
+        nodeOperations,
+        new NoOpFailoverLog(),
+        parallelExecutor,
+        incident(time).report("", 0),
+        new NoOpAdvisor(),
+        time,
+        StepTimeouts.DEFAULT);
+  }
+
+  private record NoOpNodeOperations(PreFailoverTopology electorate) implements NodeOperations {
+    @Override
+    public Upstream upstream(Node standby) {
+      return new Upstream("host=pretended", electorate.database());
+    }
+
+    @Override
+    public StandbyPosition detach(Node standby, Duration patience) {
+      return new StandbyPosition(standby, electorate.position(), electorate.timeline(), false);
+    }
+
+    @Override
+    public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
+      return cut;
+    }
+
+    @Override
+    public Promoted promote(Node standby, Duration patience) {
+      return new Promoted(electorate.timeline() + 1, electorate.position());
+    }
+
+    @Override
+    public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) {
+      return WriteDurability.ACKNOWLEDGED;
+    }
+
+    @Override
+    public void repoint(Node standby, String upstream, Node primary, int after, Duration patience) {}
+
+    @Override
+    public int fence(Node node) {
+      return 0;
+    }
+
+    @Override
+    public boolean fenceInRecovery(Node standby) {
+      return true;
+    }
+
+    @Override
+    public void unfence(Node node) {}
+
+    @Override
+    public Lsn quiesce(Node primary, long term, Duration patience) {
+      return electorate.position();
+    }
+
+    @Override
+    public int endSenders(Node primary, Collection<String> receivers) {
+      return 0;
+    }
+
+    @Override
+    public Lsn catchUp(Node standby, Lsn position, Duration patience) {
+      return position;
+    }
+
+    @Override
+    public void release(Node primary, long term) {}
+
+    @Override
+    public void setSynchronousStandbys(Node primary, String before, String names) {}
+
+    @Override
+    public void reattach(Node standby, String upstream) {}
+  }
+
+  private static final class NoOpFailoverLog implements FailoverLog {
+    @Override
+    public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) {}
+
+    @Override
+    public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) {}
+
+    @Override
+    public String lastUpstream(Node standby) {
+      return "";
+    }
+
+    @Override
+    public FailoverProgress progress(FailoverClaim claim) {
+      return FailoverProgress.NONE;
+    }
+
+    @Override
+    public void publish(FailoverClaim claim, Node primary, boolean nothingLost) {}
+
+    @Override
+    public void awaitsStandby(FailoverClaim claim) {}
+
+    @Override
+    public void completed(FailoverClaim claim) {}
+
+    @Override
+    public void abandoned(FailoverClaim claim, String reason) {}
+  }
+
+  private static final class NoOpAdvisor implements FailoverAdvisor {
+    @Override
+    public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean isLeader() {
+      return true;
+    }
+
+    @Override
+    public boolean isProvenDead(Node promoted) {
+      return false;
+    }
+
+    @Override
+    public void onWritable(Node promoted) {}
+
+    @Override
+    public void onStreaming(Node standby, Node promoted) {}
+  }
+}

@@ -1,0 +1,53 @@
+package org.failoverdashboard.core.supervise;
+
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+
+/** Provides the readiness checks that run before any server is changed. */
+public interface PreflightChecks {
+  /** Always reports ready. */
+  PreflightChecks NONE =
+      new PreflightChecks() {
+        @Override
+        public Readiness cached(ClusterId cluster) {
+          return Readiness.CLEAR;
+        }
+
+        @Override
+        public Readiness checkNow(ClusterObserved seen) {
+          return Readiness.CLEAR;
+        }
+      };
+
+  /** Returns the cached result. */
+  Readiness cached(ClusterId cluster);
+
+  /**
+   * Returns a recent result, and queries the servers if there is none. Call this before changing a
+   * server, because another manager may control it.
+   */
+  default Readiness recent(ClusterObserved seen) throws InterruptedException {
+    return cached(seen.observations().cluster().id());
+  }
+
+  /**
+   * Writes this installation's ownership marker before a requested operation.
+   *
+   * @return the result afterwards; another installation may have been faster
+   */
+  default Readiness claimOwnership(ClusterObserved seen) throws InterruptedException {
+    return checkNow(seen);
+  }
+
+  /** Returns from the cache whether only this installation's marker is present. */
+  default boolean isOwnedHere(ClusterId cluster) {
+    return true;
+  }
+
+  /** Invalidates the cached result. */
+  default void invalidate(ClusterId cluster) {}
+
+  /** Queries the servers, unless that was done a moment ago. */
+  Readiness checkNow(ClusterObserved seen) throws InterruptedException;
+}

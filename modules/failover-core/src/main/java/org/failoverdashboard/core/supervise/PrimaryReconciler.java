@@ -1,0 +1,416 @@
+package org.failoverdashboard.core.supervise;
+
+import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reconciles the published primary with the servers: it adopts a new primary, fences a stray one,
+ * and restores writes.
+ */
+public final class PrimaryReconciler {
+  /** The timeout for probing a node after a change. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
+
+  /** How long a busy server may take to apply new settings. */
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /**
+   * A {@code synchronous_standby_names} value that does not identify which standby holds a commit.
+   */
+  private static final String ANY_STANDBY = "ANY 1 (*)";
+
+  /**
+   * A switchover promotes its target within 45 s at worst ({@link StepTimeouts}). After this time, no
+   * instance that can still reach the control database is in the middle of one.
+   */
+  private static final Duration ABANDONED = Duration.ofMinutes(1);
+
+  /** A gap between two decisions that restarts the wait. It is far above the normal interval. */
+  private static final Duration BREAK = Duration.ofSeconds(10);
+
+  /**
+   * A period in which the primary was quiesced and the control database unavailable.
+   *
+   * @param term the term of the switchover
+   * @param untilNanos when this was last observed
+   */
+  private record QuiescedPeriod(long term, long sinceNanos, long untilNanos) {
+    QuiescedPeriod until(long nanos) {
+      return new QuiescedPeriod(term, sinceNanos, nanos);
+    }
+  }
+
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
+  private final SupervisedCluster state;
+  private final RetryTimer retry;
+
+  /** The operation whose previous setting was recorded. A retry would see the changed setting. */
+  private @Nullable UUID recordedCommitAlone;
+
+  private @Nullable QuiescedPeriod quiescedPeriod;
+
+  PrimaryReconciler(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, SupervisedCluster state) {
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
+    this.state = state;
+    this.retry = state.retry();
+  }
+
+  /** Publishes the node that accepts writes, and returns whether that succeeded. */
+  public boolean adopt(DecisionSnapshot snapshot, Decision decision, long token) {
+    if (!supervisorContext.leadership().leading() || retry.tooSoon() || decision.subject() == null) {
+      return false;
+    }
+    return adopt(snapshot, decision, Actor.rule(decision.rule()), token);
+  }
+
+  /**
+   * Publishes the node that a user named, fences other writable nodes, and unfences the named node.
+   * The operation completes even if fencing fails; the rules report that separately.
+   *
+   * @param fences false for a monitor-only cluster
+   */
+  void adopt(PendingOperation ordered, DecisionSnapshot snapshot, Decision decision, boolean fences, long token)
+      throws InterruptedException {
+    ClusterObservations seen = snapshot.observations();
+    NodeId primary = Objects.requireNonNull(decision.subject());
+    if (retry.tooSoon() || !adopt(snapshot, decision, ordered.by(), token)) {
+      return;
+    }
+    Cluster adopted = seen.cluster().withTerm(seen.cluster().term() + 1, primary);
+    for (NodeObservations other : seen.nodes()) {
+      boolean fence = fences && other.acceptsWrites() && !other.node().maintenance();
+      if (fence && !other.node().id().equals(primary)) {
+        fence(adopted, other.node(), decision, token);
+      }
+    }
+    try {
+      boolean fenced =
+          seen.node(primary)
+              .flatMap(NodeObservations::current)
+              .filter(FencingStandbyNames::isFenced)
+              .isPresent();
+      if (fences && fenced && writesNowhere(seen.cluster())) {
+        supervisorContext.servers().unfence(adopted.node(primary).orElseThrow());
+      }
+      supervisorContext.records().recordResult(ordered, decision, token);
+    } catch (NodeOperationException | FailoverLogException error) {
+      supervisorContext.errors().failed("complete the adoption", error);
+      // The operation stays pending, and is safe to repeat.
+      retry.backOff();
+    }
+  }
+
+  /** Returns whether no node accepts writes, so that unfencing creates no second writer. */
+  private boolean writesNowhere(Cluster cluster) {
+    return supervisorContext.watches().cluster(cluster.id()).stream()
+        .map(seen -> seen.observations().nodes())
+        .anyMatch(nodes -> nodes.stream().noneMatch(NodeObservations::acceptsWrites));
+  }
+
+  private boolean adopt(DecisionSnapshot snapshot, Decision decision, Actor by, long token) {
+    Cluster adopting = snapshot.observations().cluster();
+    Node primary = adopting.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    try {
+      supervisorContext.records().adopt(adopting, primary.id(), token);
+      supervisorContext
+          .emitter()
+          .write(
+              adopting.name(),
+              "cluster.primary_adopted",
+              by,
+              state.incidentId(),
+              decision.reason(),
+              Map.of("rule", decision.rule(), "term", adopting.term() + 1, "node", primary.name()));
+      return true;
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("record the new primary", error);
+      retry.backOff();
+      return false;
+    }
+  }
+
+  /**
+   * Restores writes on a quiesced primary. It probes first, because a rollback may already have
+   * done so, and starts a new term, which invalidates steps of earlier terms.
+   */
+  void release(DecisionSnapshot snapshot, Decision decision, long token) throws InterruptedException {
+    if (!supervisorContext.leadership().leading()) {
+      releaseUnrecorded(snapshot);
+      return;
+    }
+    if (retry.tooSoon()) {
+      return;
+    }
+    ClusterObservations seen = snapshot.observations();
+    NodeObservations primary = seen.primary().orElseThrow();
+    supervisorContext.watches().probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
+    OptionalLong term = termOfQuiescing(seen.cluster().id());
+    if (term.isEmpty() || !adopt(snapshot, decision, token)) {
+      return;
+    }
+    try {
+      supervisorContext.servers().release(primary.node(), term.getAsLong());
+      retry.reset();
+    } catch (NodeOperationException error) {
+      supervisorContext.errors().failed("restore writes on the primary", error);
+      retry.backOff();
+    }
+    supervisorContext.watches().probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
+  }
+
+  /**
+   * Restores writes after both the control database and the switchover's instance were lost. Every
+   * standby must stream first, which proves that none is being promoted ({@link NodeOperations#promote}).
+   * Nothing is recorded: the next leader instance detects the rollback and ends the switchover.
+   */
+  private void releaseUnrecorded(DecisionSnapshot snapshot) throws InterruptedException {
+    ClusterObservations seen = snapshot.observations();
+    OptionalLong term = termOfQuiescing(seen.cluster().id());
+    if (snapshot.circumstances().controlDatabaseUp() || term.isEmpty()) {
+      quiescedPeriod = null;
+      return;
+    }
+    QuiescedPeriod now = left(term.getAsLong());
+    quiescedPeriod = now;
+    if (now.untilNanos() - now.sinceNanos() < ABANDONED.toNanos() || retry.tooSoon()) {
+      return;
+    }
+    retry.backOff();
+    Node primary = seen.primary().orElseThrow().node();
+    List<Node> cut =
+        seen.others().stream()
+            .filter(standby -> !standby.node().maintenance() && isDetached(standby, seen))
+            .map(NodeObservations::node)
+            .toList();
+    supervisorContext.together().begin(cut, standby -> attach(standby, primary)).await();
+    if (cut.isEmpty() && everyStandbyStreams(seen.cluster())) {
+      try {
+        supervisorContext.servers().release(primary, term.getAsLong());
+        retry.reset();
+      } catch (NodeOperationException error) {
+        supervisorContext.errors().failed("restore writes on the primary", error);
+        // The next decision retries.
+      }
+      supervisorContext.watches().probeNow(seen.cluster().id(), List.of(primary), PROBE_TIMEOUT);
+    }
+    quiescedPeriod = now.until(supervisorContext.time().nanoTime());
+  }
+
+  /** Returns the uninterrupted period for which this switchover has left the primary quiesced. */
+  private QuiescedPeriod left(long term) {
+    long now = supervisorContext.time().nanoTime();
+    QuiescedPeriod before = quiescedPeriod;
+    return before != null && before.term() == term && now - before.untilNanos() < BREAK.toNanos()
+        ? before.until(now)
+        : new QuiescedPeriod(term, now, now);
+  }
+
+  /** Also checks the system identifier, because the address may now belong to another cluster. */
+  private static boolean isDetached(NodeObservations standby, ClusterObservations seen) {
+    Optional<String> database =
+        seen.primary().flatMap(NodeObservations::lastKnown).map(ServerState::systemIdentifier);
+    return standby.current().stream()
+        .filter(state -> state.inRecovery() && !state.hasUpstream())
+        .anyMatch(state -> database.equals(Optional.of(state.systemIdentifier())));
+  }
+
+  private Node attach(Node standby, Node primary) throws NodeOperationException {
+    try {
+      String upstream = supervisorContext.records().lastUpstream(standby);
+      if (!upstream.isEmpty()) {
+        String again = ConnectionString.pointingTo(upstream, primary.replicationAddress());
+        supervisorContext.servers().reattach(standby, again);
+      }
+      return standby;
+    } catch (FailoverLogException unknown) {
+      supervisorContext.errors().failed("read a standby's last upstream", unknown);
+      throw new NodeOperationException(false, unknown.reason(), unknown);
+    }
+  }
+
+  private boolean everyStandbyStreams(Cluster cluster) throws InterruptedException {
+    long now = supervisorContext.time().nanoTime();
+    supervisorContext.watches().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
+    return supervisorContext.watches().cluster(cluster.id()).stream()
+        .map(seen -> seen.observations().others())
+        .anyMatch(standbys ->
+            standbys.stream().allMatch(it -> it.respondedSince(now) && it.streamedSince(now)));
+  }
+
+  /**
+   * Lets the primary acknowledge commits without a standby. It first sets and observes {@link
+   * #ANY_STANDBY}, so that a failover at that moment is not considered lossless.
+   *
+   * <p>The previous setting is recorded first, because a user must restore it later.
+   */
+  void commitAlone(PendingOperation ordered, DecisionSnapshot snapshot, Decision decision, long token)
+      throws InterruptedException {
+    ClusterObservations seen = snapshot.observations();
+    Node primary = seen.primary().orElseThrow().node();
+    String before =
+        seen.primary()
+            .flatMap(NodeObservations::current)
+            .map(ServerState::synchronousStandbyNames)
+            .orElse("");
+    if (!ordered.id().equals(recordedCommitAlone)) {
+      recordedCommitAlone = ordered.id();
+      supervisorContext
+          .emitter()
+          .write(
+              seen.cluster().name(),
+              "cluster.commits_alone",
+              ordered.by(),
+              state.incidentId(),
+              "%s: %s; the previous synchronous_standby_names was %s"
+                  .formatted(ordered.reason(), decision.reason(), before),
+              Map.of("node", primary.name(), "instead_of", before));
+    }
+    try {
+      if (!before.equals(ANY_STANDBY)) {
+        await(seen.cluster(), primary, before, ANY_STANDBY);
+      }
+      await(seen.cluster(), primary, ANY_STANDBY, "");
+      supervisorContext.records().recordResult(ordered, decision, token);
+    } catch (NodeOperationException | FailoverLogException error) {
+      supervisorContext.errors().failed("disable synchronous replication", error);
+      // The operation stays pending. Do not back off: the primary may have just failed, and
+      // that would delay its failover.
+    }
+  }
+
+  /**
+   * Changes {@code synchronous_standby_names} and waits until a probe shows it. It stops if the
+   * primary fails, because this thread must run the failover.
+   */
+  private void await(Cluster cluster, Node primary, String before, String names)
+      throws NodeOperationException, InterruptedException {
+    supervisorContext.servers().setSynchronousStandbys(primary, before, names);
+    long begun = supervisorContext.time().nanoTime();
+    while (true) {
+      String seen = published(cluster.id()).map(ServerState::synchronousStandbyNames).orElse(null);
+      if (names.equals(seen)) {
+        return;
+      }
+      if (seen == null || supervisorContext.time().nanoTime() - begun >= RELOAD_TIMEOUT.toNanos()) {
+        throw new NodeOperationException(false, primary.name() + " did not apply its new settings");
+      }
+      supervisorContext.watches().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
+      supervisorContext.time().sleep(POLL_INTERVAL);
+    }
+  }
+
+  /**
+   * Returns whether the primary is quiesced for a switchover that this installation rolled back.
+   */
+  boolean wasRolledBack(ClusterId cluster) {
+    OptionalLong term = termOfQuiescing(cluster);
+    try {
+      return term.isPresent() && supervisorContext.records().wasRolledBack(cluster, term.getAsLong());
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("read the result of a switchover", error);
+      return false;
+    }
+  }
+
+  /** Returns the term of the switchover that quiesced the primary, if any. */
+  private OptionalLong termOfQuiescing(ClusterId cluster) {
+    return published(cluster).filter(ServerState::readOnly).stream()
+        .flatMapToLong(state -> FencingStandbyNames.termOf(state.synchronousStandbyNames()).stream())
+        .findFirst();
+  }
+
+  /** Returns the published primary's current state. */
+  private Optional<ServerState> published(ClusterId cluster) {
+    return supervisorContext
+        .watches()
+        .cluster(cluster)
+        .flatMap(seen -> seen.observations().primary())
+        .flatMap(NodeObservations::current);
+  }
+
+  /** Fences an old primary that came back. */
+  void fence(DecisionSnapshot snapshot, Decision decision, long token) throws InterruptedException {
+    Cluster cluster = snapshot.observations().cluster();
+    Node stray = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    boolean handsOff = cluster.paused() || stray.maintenance();
+    if (!supervisorContext.leadership().leading() || retry.tooSoon() || handsOff) {
+      return;
+    }
+    fence(cluster, stray, decision, token);
+  }
+
+  private void fence(Cluster cluster, Node stray, Decision decision, long token)
+      throws InterruptedException {
+    try {
+      intendFence(cluster, stray, token);
+      NodeOperations.PermanentFenceResult permanentFenceResult = supervisorContext.servers().fencePermanently(stray);
+      snapshotFactory.fenced(stray.id());
+      retry.reset();
+      supervisorContext
+          .emitter()
+          .write(
+              cluster.name(),
+              "cluster.stray_primary_fenced",
+              Actor.rule(decision.rule()),
+              null,
+              decision.reason() + ": fenced, " + permanentFenceResult.describe(),
+              Map.of(
+                  "node",
+                  stray.name(),
+                  "rule",
+                  decision.rule(),
+                  "sessions",
+                  permanentFenceResult.sessions(),
+                  "closed",
+                  permanentFenceResult.closed(),
+                  "open",
+                  permanentFenceResult.open()));
+    } catch (NodeOperationException notFenced) {
+      snapshotFactory.notFenced(stray.id(), notFenced.reason());
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("record a fencing step", error);
+      retry.backOff();
+    }
+    supervisorContext.watches().probeNow(cluster.id(), List.of(stray), PROBE_TIMEOUT);
+  }
+
+  /** Records the intent, and throws if it is already too old to act on. */
+  private void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException {
+    long before = supervisorContext.time().nanoTime();
+    supervisorContext.records().intendFence(cluster, stray, token);
+    if (supervisorContext.time().nanoTime() - before >= supervisorContext.patience().intent().toNanos()) {
+      throw new FailoverLogException(
+          UNAVAILABLE, "the control database responded too slowly to act safely");
+    }
+  }
+}

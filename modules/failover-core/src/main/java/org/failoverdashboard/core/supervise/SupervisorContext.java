@@ -1,0 +1,81 @@
+package org.failoverdashboard.core.supervise;
+
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverListener;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.plan.SwitchoverListener;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.time.Time;
+
+/** The dependencies through which a cluster's supervisor performs all I/O. */
+public record SupervisorContext(
+    MonitoringService watches,
+    FailoverRepository records,
+    Leadership leadership,
+    NodeOperations servers,
+    ParallelExecutor together,
+    EventEmitter emitter,
+    Time time,
+    StepTimeouts patience,
+    PatroniClient patroni,
+    ErrorListener errors) {
+
+  /** Receives errors that the supervisor handles by retrying, so that their cause is not lost. */
+  @FunctionalInterface
+  public interface ErrorListener {
+    /** Ignores all errors. */
+    ErrorListener NONE = (_, _) -> {};
+
+    /**
+     * Called from any thread, possibly many times a second.
+     *
+     * @param action a constant verb phrase, such as "store the open incident"
+     */
+    void failed(String action, Exception error);
+  }
+
+  /** Creates a context without Patroni or error reporting, for tests and the simulation. */
+  public SupervisorContext(
+      MonitoringService watches,
+      FailoverRepository records,
+      Leadership leadership,
+      NodeOperations servers,
+      ParallelExecutor together,
+      EventEmitter emitter,
+      Time time,
+      StepTimeouts patience) {
+    this(
+        watches,
+        records,
+        leadership,
+        servers,
+        together,
+        emitter,
+        time,
+        patience,
+        PatroniClient.NONE,
+        ErrorListener.NONE);
+  }
+
+  Failover failover(FailoverClaim claim, FailoverListener report, FailoverAdvisor failoverAdvisor) {
+    return new Failover(claim, servers, records, together, report, failoverAdvisor, time, patience);
+  }
+
+  Switchover switchover(FailoverClaim claim, Node target, SwitchoverListener report, FailoverAdvisor failoverAdvisor) {
+    return new Switchover(claim, target, servers, report, failover(claim, report, failoverAdvisor), time);
+  }
+
+  public Actor observer() {
+    return Actor.observer(watches.instanceName());
+  }
+}

@@ -1,0 +1,84 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+
+/**
+ * Queues simultaneous failovers by cluster importance and admits a few at a time. Running all at
+ * once would make the first cluster recover as late as the last.
+ *
+ * <p>A hung failover loses its slot, so at least {@link #MAX_CONCURRENT} start in every {@link #SLOT_TIMEOUT}.
+ * Times are monotonic. This class is thread-safe.
+ */
+public final class FailoverQueue {
+  public static final int MAX_CONCURRENT = 8;
+
+  /** Twice what an undisturbed failover takes (docs/benchmarks.md, Results). */
+  public static final Duration SLOT_TIMEOUT = Duration.ofMillis(250);
+
+  /** How long a slot is reserved for a more important cluster that has just failed. */
+  static final Duration EXPECTED = Duration.ofMillis(100);
+
+  /** The minimum duration of one batch of failovers. */
+  private static final Duration ROUND = Duration.ofMillis(20);
+
+  /**
+   * @param untilNanos when it asks again, if it still wants to begin
+   */
+  private record Waiting(Cluster cluster, long untilNanos) {}
+
+  private final Map<ClusterId, Long> begunNanos = new HashMap<>();
+  private final Map<ClusterId, Waiting> waiting = new HashMap<>();
+
+  /** Takes a slot and returns zero, or returns how long to wait before the next attempt. */
+  public synchronized Duration tryAdmit(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
+    begunNanos.values().removeIf(begun -> nowNanos - begun > SLOT_TIMEOUT.toNanos());
+    waiting.values().removeIf(other -> nowNanos - other.untilNanos() > SLOT_TIMEOUT.toNanos());
+    if (begunNanos.containsKey(cluster.id())) {
+      return Duration.ZERO;
+    }
+    long before = begunNanos.size() + before(cluster, fleet, nowNanos);
+    if (before >= MAX_CONCURRENT) {
+      Duration wait = ROUND.multipliedBy(before / MAX_CONCURRENT);
+      waiting.put(cluster.id(), new Waiting(cluster, nowNanos + wait.toNanos()));
+      return wait;
+    }
+    waiting.remove(cluster.id());
+    begunNanos.put(cluster.id(), nowNanos);
+    return Duration.ZERO;
+  }
+
+  /** Frees the cluster's slot. */
+  synchronized void ended(ClusterId cluster) {
+    begunNanos.remove(cluster);
+  }
+
+  /** Counts the clusters that are ahead in the queue. */
+  private long before(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
+    Stream<Cluster> expected =
+        fleet.stream()
+            .filter(seen -> seen.diagnosis().kind().primaryLost())
+            .filter(seen -> lostJustNow(seen, nowNanos))
+            .map(seen -> seen.observations().cluster());
+    return Stream.concat(waiting.values().stream().map(Waiting::cluster), expected)
+        .filter(other -> Cluster.BY_IMPORTANCE.compare(other, cluster) < 0)
+        .map(Cluster::id)
+        .filter(other -> !begunNanos.containsKey(other))
+        .distinct()
+        .count();
+  }
+
+  private static boolean lostJustNow(ClusterObserved seen, long nowNanos) {
+    return seen.observations().primary().stream()
+        .map(NodeObservations::unusableSince)
+        .filter(since -> since.isPresent())
+        .anyMatch(since -> nowNanos - since.getAsLong() < EXPECTED.toNanos());
+  }
+}

@@ -1,0 +1,78 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.domain.RegionOutageDetector;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the view of all clusters that routine decisions share. During a region failure, rebuilding
+ * it for each decision would be too expensive. A failover never starts from a cached view.
+ */
+final class FleetViewCache {
+  /** The cache lifetime grows with the fleet, which keeps the CPU share constant. */
+  private static final int CLUSTERS_A_MILLISECOND = 20;
+
+  /**
+   * One view of the fleet.
+   *
+   * @param storm the circuit breaker's result for this view
+   * @param suspected the number of suspected primaries
+   * @param lostTogether cached results per pair of regions
+   */
+  record CachedFleetView(
+      RegionOutageDetector fleet,
+      @Nullable MassFailure storm,
+      long suspected,
+      Map<List<String>, Boolean> lostTogether,
+      long untilNanos) {
+    CachedFleetView in(@Nullable MassFailure now) {
+      return new CachedFleetView(fleet, now, suspected, lostTogether, untilNanos);
+    }
+
+    boolean areLostTogether(String region, @Nullable String other) {
+      return other != null
+          && lostTogether.computeIfAbsent(
+              List.of(region, other), _ -> fleet.areLostTogether(region, other));
+    }
+  }
+
+  private final MonitoringService watches;
+  private final FailoverCircuitBreaker brake;
+  private final Time time;
+  private volatile @Nullable CachedFleetView last;
+
+  FleetViewCache(MonitoringService watches, FailoverCircuitBreaker brake, Time time) {
+    this.watches = watches;
+    this.brake = brake;
+    this.time = time;
+  }
+
+  /** Returns the cached view with the current circuit breaker state. */
+  CachedFleetView cached() {
+    CachedFleetView cachedFleetView = last;
+    return cachedFleetView != null && time.nanoTime() - cachedFleetView.untilNanos() < 0
+        ? cachedFleetView.in(brake.massFailure().orElse(null))
+        : fresh();
+  }
+
+  CachedFleetView fresh() {
+    List<ClusterObserved> all = watches.all();
+    long suspected =
+        all.stream().filter(seen -> seen.diagnosis().kind() == Kind.PRIMARY_SUSPECTED).count();
+    RegionOutageDetector fleet = brake.view(all);
+    MassFailure massFailure = brake.evaluate(all);
+    long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
+    CachedFleetView cachedFleetView =
+        new CachedFleetView(fleet, massFailure, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
+    last = cachedFleetView;
+    return cachedFleetView;
+  }
+}

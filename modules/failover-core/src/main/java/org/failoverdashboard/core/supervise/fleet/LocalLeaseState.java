@@ -1,0 +1,49 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import java.time.Duration;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the leader lease locally between renewals.
+ *
+ * <p>Invariant: the local lease expires well before the one in the control database, whose clock is
+ * authoritative.
+ */
+public abstract class LocalLeaseState implements Leadership {
+  /** What each renewal asks for. */
+  public static final Duration TTL = Duration.ofSeconds(6);
+
+  private static final Duration MARGIN = Duration.ofSeconds(2);
+
+  private record Held(long token, long untilNanos) {}
+
+  private final Time time;
+  private volatile @Nullable Held held;
+
+  protected LocalLeaseState(Time time) {
+    this.time = time;
+  }
+
+  /**
+   * Stores the result of a renewal.
+   *
+   * @param askedNanos when the request was sent, the earliest start of the lease
+   * @param token 0 if another instance holds the lease
+   */
+  protected final void renewed(long askedNanos, long token) {
+    held = token == 0 ? null : new Held(token, askedNanos + TTL.minus(MARGIN).toNanos());
+  }
+
+  @Override
+  public final boolean leading() {
+    Held now = held;
+    return now != null && time.nanoTime() - now.untilNanos() < 0;
+  }
+
+  @Override
+  public final long token() {
+    Held now = held;
+    return now == null ? 0 : now.token();
+  }
+}

@@ -1,0 +1,94 @@
+package org.failoverdashboard.core.supervise.orders;
+
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.domain.DecisionFacts;
+import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.supervise.SupervisorContext;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.SupervisedCluster;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.jspecify.annotations.Nullable;
+
+/** Holds one cluster's pending operation, executes switchovers and records refusals. */
+public final class OperationRunner {
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
+  private final SupervisedCluster state;
+  private final PreflightChecks preflightChecks;
+  private final AtomicReference<@Nullable PendingOperation> waiting = new AtomicReference<>();
+
+  public OperationRunner(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, SupervisedCluster state, PreflightChecks preflightChecks) {
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
+    this.state = state;
+    this.preflightChecks = preflightChecks;
+  }
+
+  /** Queues an operation. Any thread may call this, also repeatedly. */
+  public void offer(PendingOperation ordered) {
+    waiting.set(ordered);
+  }
+
+  /** Removes and returns the queued operation. It is queued again while it is stored as pending. */
+  public Optional<PendingOperation> take() {
+    return Optional.ofNullable(waiting.getAndSet(null));
+  }
+
+  /** Returns the queued operation if it is an adoption. */
+  public Optional<PendingOperation> pendingAdoption() {
+    return Optional.ofNullable(waiting.get()).filter(it -> it.kind() == PendingOperation.Kind.ADOPT);
+  }
+
+  /** Records that the operation is refused. */
+  public void refuse(PendingOperation ordered, Decision decision, long token) {
+    try {
+      supervisorContext.records().recordResult(ordered, decision, token);
+      state.refused(ordered, decision);
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("record a refused operation", error);
+      // The operation stays pending, and is retried until it expires.
+    }
+  }
+
+  private static Decision decide(PendingOperation ordered, DecisionSnapshot snapshot, Readiness readiness) {
+    return ordered.kind() == PendingOperation.Kind.DRILL
+        ? SwitchoverRules.drill(snapshot, ordered.target(), readiness)
+        : SwitchoverRules.decide(snapshot, ordered.target(), readiness);
+  }
+
+  /** Checks readiness before writes are stopped, then executes the switchover. */
+  public void switchOver(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
+    Readiness readiness = preflightChecks.checkNow(seen);
+    long token = supervisorContext.leadership().token();
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
+    Decision decision = decide(ordered, snapshot, readiness);
+    PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(null);
+    if (decision.outcome() != DecisionOutcome.SWITCH_OVER || preFailoverTopology == null) {
+      refuse(ordered, decision, token);
+      return;
+    }
+    if (preflightChecks.claimOwnership(seen).watchedOnly()) {
+      return; // The next attempt refuses the operation with the reason.
+    }
+    try {
+      UUID incident = supervisorContext.emitter().newId();
+      FailoverClaim claim = supervisorContext.records().claim(ordered.id(), incident, preFailoverTopology, decision, token);
+      state.takeClaim(claim);
+      state.switchOver(claim, state.openRequestedIncident(ordered, decision, claim), Switchover::begin);
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("start a switchover", error);
+      // The operation stays pending, and is retried until it expires.
+    }
+  }
+}

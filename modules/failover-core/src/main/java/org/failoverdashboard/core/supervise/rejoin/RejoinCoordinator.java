@@ -1,0 +1,456 @@
+package org.failoverdashboard.core.supervise.rejoin;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.domain.RepointCandidate;
+import org.failoverdashboard.core.domain.StandbyNameResolver;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.FailoverRepository;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Backoff;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the configured rejoin command for former primaries and diverged standbys, and records when
+ * they have rejoined. A node that may hold the only copy of acknowledged rows is left to an
+ * operator, because the command may rewind it.
+ *
+ * <p>Invariants: a writable node is never touched; it is fenced first. A standby that a failover
+ * detached is never touched either, because it would acknowledge the former primary's commits
+ * again. Observations are therefore read before the failover state, and discarded if the term has
+ * changed. A failover skips a node until its running command has started it as a standby.
+ */
+public final class RejoinCoordinator {
+  /** Lets the first writes on the new primary finish before a base backup competes with them. */
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
+
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+
+  /**
+   * A node that must be rebuilt as a standby.
+   *
+   * @param applicationName the name that it must stream with
+   * @param incident the incident for its events, or null
+   * @param why an additional reason; may be empty
+   * @param onlyCopy whether it may hold rows that no other node has
+   */
+  private record Stranded(
+      Cluster cluster,
+      Node node,
+      Node primary,
+      String applicationName,
+      @Nullable UUID incident,
+      String why,
+      boolean onlyCopy) {}
+
+  /**
+   * @param count the attempts so far
+   * @param sinceNanos the start of the retry delay; the command and the replay may take hours
+   * @param last null before the first
+   * @param comesBack whether the node was seen starting or replaying since
+   */
+  private record Attempts(long count, long sinceNanos, @Nullable Attempt last, boolean comesBack) {
+    Duration pause() {
+      return count == 0 ? INITIAL_DELAY : RETRY.delay(count);
+    }
+
+    Attempts next(Attempt attempt) {
+      return new Attempts(count + 1, attempt.begunNanos(), attempt, false);
+    }
+
+    Attempts ended(long nowNanos) {
+      return new Attempts(count, nowNanos, last, comesBack);
+    }
+
+    Attempts comingBack(long nowNanos) {
+      return new Attempts(count, nowNanos, last, true);
+    }
+  }
+
+  /**
+   * @param primary whose standby the node was to become
+   */
+  private record Attempt(long begunNanos, NodeId primary) {}
+
+  private final FailoverRepository failoverRepository;
+  private final MonitoringService watches;
+  private final Leadership leadership;
+  private final SnapshotFactory snapshotFactory;
+  private final PreflightChecks preflightChecks;
+  private final Optional<RejoinAction> rejoinAction;
+  private final EventEmitter emitter;
+  private final Time time;
+  private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
+
+  /** The start time of each running command, until its node streams. */
+  private final Map<NodeId, Long> running = new ConcurrentHashMap<>();
+
+  /**
+   * @param rejoinAction empty if no command is configured; an event then gives the manual steps
+   */
+  public RejoinCoordinator(
+      FailoverRepository failoverRepository,
+      MonitoringService watches,
+      Leadership leadership,
+      SnapshotFactory snapshotFactory,
+      PreflightChecks preflightChecks,
+      Optional<RejoinAction> rejoinAction,
+      EventEmitter emitter,
+      Time time) {
+    this.failoverRepository = failoverRepository;
+    this.watches = watches;
+    this.leadership = leadership;
+    this.snapshotFactory = snapshotFactory;
+    this.preflightChecks = preflightChecks;
+    this.rejoinAction = rejoinAction;
+    this.emitter = emitter;
+    this.time = time;
+  }
+
+  /**
+   * Checks all nodes that have not rejoined. Every instance updates its display; only the leader
+   * instance acts.
+   */
+  public void reconcile() throws FailoverLogException {
+    List<ClusterObservations> seen =
+        watches.all().stream().map(ClusterObserved::observations).toList();
+    List<RejoinCandidate> leftovers = failoverRepository.rejoinCandidates();
+    seen.forEach(cluster -> watches.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
+    if (!leadership.leading()) {
+      return;
+    }
+    seen.forEach(this::settle);
+    for (RejoinCandidate rejoinCandidate : leftovers) {
+      Optional<ClusterObservations> cluster =
+          seen.stream().filter(it -> isOf(rejoinCandidate, it.cluster())).findFirst();
+      if (cluster.isPresent()) {
+        reconcile(rejoinCandidate, cluster.get());
+      }
+    }
+    for (ClusterObservations cluster : seen) {
+      for (RepointCandidate lost : RepointCandidate.disconnected(cluster)) {
+        reconcile(lost);
+      }
+    }
+  }
+
+  private static Set<NodeId> left(List<RejoinCandidate> leftovers, ClusterObservations by) {
+    return leftovers.stream()
+        .filter(rejoinCandidate -> isOf(rejoinCandidate, by.cluster()))
+        .map(RejoinCandidate::node)
+        .collect(toUnmodifiableSet());
+  }
+
+  /**
+   * Ends the work on nodes that stream or are the primary, even if their command is still running.
+   */
+  private void settle(ClusterObservations cluster) {
+    NodeObservations primary = cluster.primary().orElse(null);
+    for (NodeObservations node : cluster.nodes()) {
+      if (primary != null && (node == primary || streams(node, primary))) {
+        snapshotFactory.rejoinEnded(node.node().id());
+        running.remove(node.node().id());
+        attempts.remove(node.node().id());
+      }
+    }
+  }
+
+  /** Between its claim and its end a failover's term has the old primary still. */
+  private static boolean isOf(RejoinCandidate rejoinCandidate, Cluster cluster) {
+    return cluster.id().equals(rejoinCandidate.cluster())
+        && cluster.term() == rejoinCandidate.term()
+        && rejoinCandidate.primary().equals(cluster.primary());
+  }
+
+  private void reconcile(RejoinCandidate rejoinCandidate, ClusterObservations cluster) throws FailoverLogException {
+    NodeObservations old = cluster.node(rejoinCandidate.node()).orElse(null);
+    NodeObservations primary = cluster.primary().orElse(null);
+    if (old == null || primary == null || isOfAnotherDatabase(old, primary)) {
+      return;
+    }
+    if (SuccessorDetector.rejectsProbes(old) && !old.node().maintenance() && !cluster.sends(primary, old)) {
+      // An instance that started later does not know the node's former role.
+      snapshotFactory.notFenced(old.node().id(), old.failure().orElseThrow().kind().description());
+    }
+    boolean leadsAgain = old.node().equals(primary.node());
+    if (leadsAgain || streams(old, primary)) {
+      if (!rejoinCandidate.awaited() || hasSynchronousStandby(primary)) {
+        String how = leadsAgain ? " is the primary again" : " streams as a standby again";
+        rejoined(rejoinCandidate, cluster.cluster(), old.node(), how);
+      }
+      return;
+    }
+    boolean mayBeTouched = mayBeTouched(cluster.cluster(), old) && primary.acceptsWrites();
+    boolean onlyCopy = rejoinCandidate.failover() == null;
+    boolean settled = onlyCopy ? wasReported(old, primary) : isComingBack(old, primary);
+    if (mayBeTouched && !settled && due(old.node(), primary.node())) {
+      start(
+          new Stranded(
+              cluster.cluster(),
+              old.node(),
+              primary.node(),
+              StandbyNameResolver.of(old, cluster),
+              rejoinCandidate.incident(),
+              "",
+              onlyCopy));
+    }
+  }
+
+  /** Reports only once, because an operator may keep the node as it is. */
+  private boolean wasReported(NodeObservations node, NodeObservations primary) {
+    return lastTowards(primary, attempts.get(node.node().id())).isPresent();
+  }
+
+  private static Optional<Attempt> lastTowards(NodeObservations primary, @Nullable Attempts made) {
+    return Optional.ofNullable(made)
+        .map(Attempts::last)
+        .filter(last -> last.primary().equals(primary.node().id()));
+  }
+
+  /**
+   * Returns whether the last attempt started the node as a standby that is still recovering
+   * (PostgreSQL manual, 26.4.3). A retry would restart the copy indefinitely. A timeout does not
+   * change this result; a refused connection or a new primary does.
+   */
+  private boolean isComingBack(NodeObservations node, NodeObservations primary) {
+    Attempts made = attempts.get(node.node().id());
+    Attempt last = lastTowards(primary, made).orElse(null);
+    if (made == null || last == null) {
+      return false;
+    }
+    FailureKind failure = node.failure().map(ProbeResult.Failed::kind).orElse(null);
+    boolean replays =
+        SnapshotFactory.startedAsStandbySince(node, last.begunNanos()) && !isAtTheEndOfItsWal(node);
+    boolean starts =
+        failure == FailureKind.STARTING_UP || failure == FailureKind.STARTING_OR_STOPPING;
+    if (starts || replays) {
+      attempts.computeIfPresent(node.node().id(), (_, it) -> it.comingBack(time.nanoTime()));
+      return true;
+    }
+    boolean unheard =
+        failure != null
+            && failure != FailureKind.BLOCKED
+            && failure.meaning() != FailureKind.Meaning.DEAD_AT_ONCE;
+    return made.comesBack() && unheard;
+  }
+
+  private static boolean isAtTheEndOfItsWal(NodeObservations standby) {
+    return standby.current().map(ServerState::recovery).filter(it -> !it.complete()).isEmpty();
+  }
+
+  /** Its address leads to another cluster's server by now. */
+  private static boolean isOfAnotherDatabase(NodeObservations node, NodeObservations primary) {
+    String database = primary.lastKnown().map(ServerState::systemIdentifier).orElse("");
+    return node.current()
+        .filter(state -> !database.isEmpty() && !state.systemIdentifier().equals(database))
+        .isPresent();
+  }
+
+  /**
+   * Rebuilds a diverged standby. Recording the intent verifies that no failover has detached it
+   * since.
+   */
+  private void reconcile(RepointCandidate lost) throws FailoverLogException {
+    Cluster cluster = lost.cluster().cluster();
+    Node node = lost.node();
+    if (!lost.hasDiverged(Set.of()) || !mayBeTouched(cluster, lost.standby())) {
+      return;
+    }
+    Set<Integer> ambiguous = failoverRepository.ambiguousTimelines(cluster.id());
+    if (!lost.hasDiverged(ambiguous)) {
+      return;
+    }
+    if (!lost.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()))) {
+      // The standby repointer reports this case. Start the initial delay now: a returning
+      // former primary provides evidence only briefly before it is rebuilt too.
+      attempts.putIfAbsent(node.id(), noAttempts());
+      return;
+    }
+    if (!due(node, lost.primary().node())) {
+      return;
+    }
+    try {
+      failoverRepository.intendFollow(cluster, node, leadership.token());
+      String why = lost.obstacle(ambiguous).map(": "::concat).orElse("");
+      String name = StandbyNameResolver.of(lost.standby(), lost.cluster());
+      start(new Stranded(cluster, node, lost.primary().node(), name, null, why, false));
+    } catch (FailoverLogException changed) {
+      if (changed.kind() == FailoverLogException.Kind.UNAVAILABLE) {
+        throw changed;
+      }
+    }
+  }
+
+  private void rejoined(RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String how)
+      throws FailoverLogException {
+    if (failoverRepository.markRejoined(rejoinCandidate)) {
+      emitRejoined(rejoinCandidate, cluster, node, node.name() + how);
+    }
+  }
+
+  private void emitRejoined(RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String reason) {
+    if (rejoinCandidate.passedOver() || rejoinCandidate.failover() == null) {
+      write(rejoinCandidate.incident(), cluster, node, "node.rejoined", reason);
+      return;
+    }
+    phase(rejoinCandidate, cluster, node, IncidentPhase.REJOINED, reason);
+    if (rejoinCandidate.awaited()) {
+      String writable = reason + ": commits are acknowledged";
+      phase(rejoinCandidate, cluster, node, IncidentPhase.WRITABLE, writable);
+      phase(rejoinCandidate, cluster, node, IncidentPhase.STREAMING_AGAIN, reason);
+    }
+  }
+
+  private void phase(
+      RejoinCandidate rejoinCandidate, Cluster cluster, Node node, IncidentPhase phase, String reason) {
+    write(rejoinCandidate.incident(), cluster, node, OpenIncident.type(phase), reason);
+  }
+
+  private boolean due(Node node, Node primary) {
+    if (running.containsKey(node.id())) {
+      return false;
+    }
+    Attempts before = attempts.putIfAbsent(node.id(), noAttempts());
+    long now = time.nanoTime();
+    if (before == null || now - before.sinceNanos() < before.pause().toNanos()) {
+      return false;
+    }
+    attempts.put(node.id(), before.next(new Attempt(now, primary.id())));
+    return true;
+  }
+
+  private Attempts noAttempts() {
+    return new Attempts(0, time.nanoTime(), null, false);
+  }
+
+  private void start(Stranded stranded) {
+    Cluster cluster = stranded.cluster();
+    Node node = stranded.node();
+    if (rejoinAction.isEmpty() || stranded.onlyCopy()) {
+      write(
+          stranded.incident(),
+          cluster,
+          node,
+          "node.rejoin_needed",
+          node.name()
+              + " must be rebuilt as a standby of "
+              + stranded.primary().name()
+              + " on host "
+              + node.address().host()
+              + (stranded.applicationName().equals(node.name())
+                  ? ""
+                  : " with application_name=" + stranded.applicationName())
+              + ", using rejoin.sh (docs/rejoin.md), pg_rewind or a new base backup"
+              + (stranded.why().isEmpty() ? ": " : stranded.why() + "; ")
+              + (stranded.onlyCopy()
+                  ? "it accepted writes as a second primary, so save any rows that exist"
+                      + " only there first"
+                  : "no rejoin command is configured"));
+      return;
+    }
+    if (!snapshotFactory.tryStartRejoin(cluster.id(), node.id())) {
+      return;
+    }
+    long begun = time.nanoTime();
+    running.put(node.id(), begun);
+    write(
+        stranded.incident(),
+        cluster,
+        node,
+        "node.rejoin_started",
+        "running the rejoin command" + stranded.why());
+    rejoinAction
+        .get()
+        .begin(
+            cluster,
+            node,
+            stranded.primary(),
+            stranded.applicationName(),
+            result -> ended(stranded, begun, result));
+  }
+
+  /** Records the result. A failure is ignored if the node has already streamed. */
+  private void ended(Stranded stranded, long begun, RejoinAction.Result result) {
+    Node node = stranded.node();
+    if (Long.valueOf(begun).equals(running.get(node.id()))) {
+      snapshotFactory.rejoinEnded(node.id());
+      attempts.computeIfPresent(node.id(), (id, made) -> made.ended(time.nanoTime()));
+      running.remove(node.id(), begun);
+    } else if (!result.succeeded()) {
+      return;
+    }
+    String type = result.succeeded() ? "node.rejoin_ended" : "node.rejoin_failed";
+    // The output of a successful command is often not meant for users.
+    String reason =
+        result.succeeded()
+            ? "the rejoin command for " + node.name() + " has finished"
+            : "the rejoin command for " + node.name() + " failed: " + result.output();
+    Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
+    write(stranded.incident(), stranded.cluster(), type, reason, payload);
+  }
+
+  private void write(
+      @Nullable UUID incident, Cluster cluster, Node node, String type, String reason) {
+    write(incident, cluster, type, reason, Map.of("node", node.name()));
+  }
+
+  private void write(
+      @Nullable UUID incident,
+      Cluster cluster,
+      String type,
+      String reason,
+      Map<String, Object> payload) {
+    emitter.write(cluster.name(), type, observer(), incident, reason, payload);
+  }
+
+  private Actor observer() {
+    return Actor.observer(watches.instanceName());
+  }
+
+  private boolean mayBeTouched(Cluster cluster, NodeObservations old) {
+    boolean handsOff = cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
+    return !handsOff && !old.node().maintenance() && !old.acceptsWrites();
+  }
+
+  private static boolean hasSynchronousStandby(NodeObservations primary) {
+    return primary.current().stream()
+        .flatMap(state -> state.senders().stream())
+        .anyMatch(ServerState.Sender::synchronous);
+  }
+
+  private static boolean streams(NodeObservations old, NodeObservations primary) {
+    if (isOfAnotherDatabase(old, primary)) {
+      return false;
+    }
+    int timeline = primary.lastKnown().map(ServerState::timeline).orElse(0);
+    return old.current()
+        .map(ServerState::receiver)
+        .filter(receiver -> receiver.streaming() && receiver.timeline() == timeline)
+        .isPresent();
+  }
+}

@@ -1,0 +1,381 @@
+package org.failoverdashboard.core.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class DataLossEstimatorTest {
+  private final TestCluster cluster = new TestCluster();
+
+  @ParameterizedTest(name = "{0}, read {1}: {2}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ANY 1 (alpha, beta, gamma)     | beta gamma | none
+          ANY 1 (alpha, beta, gamma)     | beta       | at risk
+          ANY 2 (beta, gamma)            | beta       | none
+          FIRST 1 (beta, gamma)          | beta       | at risk
+          FIRST 2 (beta, gamma)          | gamma      | none
+          2 (beta, gamma)                | gamma      | none
+          beta, gamma                    | beta gamma | none
+          beta, gamma                    | beta       | at risk
+          beta                           | beta       | none
+          beta                           | gamma      | at risk
+          *                              | beta gamma | at risk
+          *                              | beta       | at risk
+          ANY 1 (*)                      | beta gamma | at risk
+          ANY 1 ("*")                    | beta gamma | at risk
+          ANY 2 (beta, *)                | beta gamma | at risk
+          ANY 1 ("beta", "gamma")        | beta gamma | none
+          ANY 1 (BETA, Gamma)            | beta gamma | none
+          ANY 1 ("BETA", gamma)          | beta gamma | none
+          ANY 1 (beta, gamma, elsewhere) | beta gamma | at risk
+          ''                             | beta gamma | at risk
+          """)
+  void lossIsRuledOutOnlyWhenKnownPositionsOverlapEveryQuorum(
+      String setting, String read, String expected) {
+    cluster.synchronous(setting);
+    List<StandbyPosition> readings =
+        List.of(read.split(" ")).stream().map(name -> cluster.reading(name, 1000)).toList();
+
+    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
+
+    assertThat(loss.isAtRisk() ? "at risk" : "none").isEqualTo(expected);
+  }
+
+  @Test
+  void asynchronousReplicationIsAtRisk() {
+    cluster.synchronous("");
+
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings(), best(readings())).describe())
+        .endsWith("replication is asynchronous");
+  }
+
+  /** The standbys may still lack commits from before the change. */
+  @Test
+  void recentlyEnabledSynchronousReplicationIsAtRisk() {
+    cluster.synchronous("").writes("alpha", 900).synchronous("ANY 1 (beta, gamma)");
+    cluster.writes("alpha", 1000).streams("beta", 500).streams("gamma", 500).refuses("alpha");
+
+    DecisionFacts facts = DecisionFacts.of(cluster.snapshot());
+
+    assertThat(facts.loss()).isInstanceOf(DataLoss.AtRisk.class);
+    assertThat(Objects.requireNonNull(facts.loss()).describe()).contains("only recently");
+  }
+
+  /** A standby's settings say nothing of what its primary waited for. */
+  @Test
+  void settingsAreUnknownWhenPrimaryWasOnlySeenAsStandby() {
+    PreFailoverTopology preFailoverTopology =
+        DecisionFacts.electorate(TestCluster.healthy().published("beta").snapshot()).orElseThrow();
+
+    assertThat(preFailoverTopology.waited()).isEqualTo(SynchronousCommitConfig.UNKNOWN);
+  }
+
+  @Test
+  void standbyOnEarlierTimelineDoesNotCountTowardQuorum() {
+    List<StandbyPosition> readings =
+        List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 900, 0));
+
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings.subList(0, 1))))
+        .isInstanceOf(DataLoss.AtRisk.class);
+  }
+
+  /** Choosing a timeline discards the other, whatever its length. */
+  @Test
+  void choosingAmongDivergedTimelinesIsAtRisk() {
+    cluster.synchronous("ANY 2 (beta, gamma)").orderedFor("gamma", "competing-histories");
+    List<StandbyPosition> readings =
+        List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 1200, 2));
+
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk()).isTrue();
+  }
+
+  @Test
+  void extraWalOnIneligibleStandbyIsAtRisk() {
+    cluster.neverPromote("gamma");
+    List<StandbyPosition> readings = List.of(cluster.reading("beta", 700), cluster.reading("gamma", 1100));
+
+    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
+
+    assertThat(loss).isInstanceOf(DataLoss.AtRisk.class);
+    assertThat(loss.bytes()).isEqualTo(400);
+  }
+
+  @Test
+  void bytesAtRiskUsePrimarysLastPosition() {
+    cluster.synchronous("");
+    List<StandbyPosition> readings = List.of(cluster.reading("beta", 750));
+
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes()).isEqualTo(250);
+  }
+
+  /** The ineligible standby has WAL from after the primary's last probe. */
+  @Test
+  void bytesAtRiskUseMostAdvancedStandby() {
+    cluster.synchronous("").neverPromote("gamma");
+    List<StandbyPosition> readings = List.of(cluster.reading("beta", 700), cluster.reading("gamma", 5000));
+
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes()).isEqualTo(4300);
+  }
+
+  @ParameterizedTest(name = "synchronous_commit {0}: {1}")
+  @CsvSource({
+    "on, none",
+    "remote_apply, none",
+    "remote_write, at risk",
+    "local, at risk",
+    "off, at risk",
+    "unread, at risk"
+  })
+  void commitsWithoutRemoteFlushAreAtRisk(String level, String expected) {
+    cluster.synchronousCommit(level);
+
+    DataLoss loss = lossOfBoth();
+
+    assertThat(loss.isAtRisk() ? "at risk" : "none").isEqualTo(expected);
+    assertThat(loss.describe())
+        .contains(
+            expected.equals("none")
+                ? "no acknowledged commit is lost"
+                : level.equals("unread") ? "cannot read" : level);
+  }
+
+  @Test
+  void duplicateReceiverNameEnlargesQuorum() {
+    assertThat(lossOfBoth().isAtRisk()).isFalse();
+
+    cluster.receivers("beta", "BETA", "gamma");
+
+    assertThat(lossOfBoth()).isInstanceOf(DataLoss.AtRisk.class);
+    assertThat(lossOfBoth().describe()).contains("synchronous standbys: 3, positions known: 2");
+  }
+
+  /** It confirmed more than it shows. */
+  @ParameterizedTest
+  @EnumSource(names = "WHOLE", mode = EnumSource.Mode.EXCLUDE)
+  void incompletePositionDoesNotCountTowardQuorum(StandbyPosition.Extent extent) {
+    StandbyPosition beta = new StandbyPosition(cluster.node("beta"), new Lsn(900), 1, false, extent, null);
+    List<StandbyPosition> readings = List.of(beta, cluster.reading("gamma", 1000));
+
+    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings.subList(1, 2)));
+
+    assertThat(loss.describe())
+        .contains(
+            "synchronous standbys: 2, positions known: 1, confirmations per commit: 1);" + " beta ",
+            "0/00000384");
+  }
+
+  /** A receiver stops only when replay requests more WAL. A cascading one confirms nothing. */
+  @ParameterizedTest
+  @CsvSource({"gamma, false", "alpha, true"})
+  void runningReceiverIsRiskOnlyWhenConnectedToFormerPrimary(String sender, boolean atRisk) {
+    List<StandbyPosition> readings =
+        List.of(receiving("beta", 900, sender), cluster.reading("gamma", 1000));
+
+    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
+
+    assertThat(best(readings).node().name()).isEqualTo("gamma");
+    assertThat(loss.isAtRisk()).isEqualTo(atRisk);
+    assertThat(loss.describe().contains("beta still receives WAL from ")).isEqualTo(atRisk);
+  }
+
+  /** Its extra WAL was never acknowledged, or the other standby would have it too. */
+  @Test
+  void runningReceiverIsNoRiskWhenAllStandbysMustConfirm() {
+    cluster.synchronous("ANY 2 (beta, gamma)");
+    List<StandbyPosition> readings =
+        List.of(receiving("beta", 2000, "alpha"), cluster.reading("gamma", 1000));
+
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk()).isFalse();
+  }
+
+  @Test
+  void standbysAreMatchedByApplicationName() {
+    cluster.synchronous("ANY 1 (db_alpha, db_beta, db_gamma)");
+    assertThat(lossOfBoth().describe())
+        .contains(
+            "positions known: 0",
+            "no standby has the application_name db_alpha or db_beta or db_gamma");
+
+    cluster.reports("alpha", "db_alpha").reports("beta", "DB_beta").reports("gamma", "db_gamma");
+    assertThat(lossOfBoth().isAtRisk()).isFalse();
+  }
+
+  /** Alpha was never a standby, so it does not report the name pg_alpha. */
+  @Test
+  void primaryNameIsInferredFromStandbyNamingPattern() {
+    cluster.synchronous("ANY 1 (pg_alpha, pg_beta, pg_gamma)");
+    cluster.reports("beta", "pg_beta").reports("gamma", "pg_gamma");
+    assertThat(lossOfBoth().isAtRisk()).isFalse();
+
+    cluster.synchronous("ANY 1 (archive, pg_beta, pg_gamma)");
+    assertThat(lossOfBoth().isAtRisk())
+        .as("an unknown receiver may have confirmed commits")
+        .isTrue();
+    cluster.synchronous("ANY 1 (pg_alpha, pg_beta, pg_gamma)").reports("gamma", "gamma_pg");
+    assertThat(lossOfBoth().isAtRisk()).as("they follow no rule").isTrue();
+  }
+
+  @Test
+  void twoNodesWithSameNameCountAsTwo() {
+    cluster.synchronous("walreceiver").reports("beta", "walreceiver");
+    assertThat(lossOfBoth().isAtRisk()).isFalse();
+
+    cluster.reports("gamma", "walreceiver").receivers("walreceiver");
+    assertThat(lossOfBoth().isAtRisk()).isFalse();
+    List<StandbyPosition> one = readings().subList(0, 1);
+    assertThat(DataLossEstimator.of(cluster.electorate(), one, best(one))).isInstanceOf(DataLoss.AtRisk.class);
+
+    cluster.receivers("walreceiver", "walreceiver", "walreceiver");
+    assertThat(lossOfBoth()).isInstanceOf(DataLoss.AtRisk.class);
+  }
+
+  /** A copy of the primary that was given no name of its own reports under the primary's. */
+  @Test
+  void receiverWithPrimarysNameEnlargesQuorum() {
+    cluster.receivers("alpha", "beta", "gamma");
+
+    assertThat(lossOfBoth().describe()).contains("synchronous standbys: 3, positions known: 2");
+  }
+
+  @Test
+  void unlistedReceiverIsNoRisk() {
+    cluster.receivers("beta", "gamma", "backup", "backup");
+
+    assertThat(lossOfBoth().isAtRisk()).isFalse();
+  }
+
+  @Test
+  void lossIsUnknownWhenPrimaryWasNeverSeen() {
+    DataLoss loss = DataLossEstimator.of(neverSeen(), readings(), best(readings()));
+
+    assertThat(loss.describe())
+        .contains("an unknown amount of data is at risk", "was never reached");
+  }
+
+  private PreFailoverTopology neverSeen() {
+    PreFailoverTopology seen = cluster.electorate();
+    return new PreFailoverTopology(
+        seen.cluster(), seen.oldPrimary(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
+  }
+
+  private DataLoss lossOfBoth() {
+    return DataLossEstimator.of(cluster.electorate(), readings(), best(readings()));
+  }
+
+  private List<StandbyPosition> readings() {
+    return List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 1000));
+  }
+
+  @Test
+  void byteLimitIsInsufficientWhilePrimaryMayBeRunning() {
+    DataLoss risk = new DataLoss.AtRisk(10, "replication is asynchronous");
+    cluster.maxLossBytes(100);
+    assertThat(refused(risk)).isEmpty();
+
+    cluster.mayLive();
+
+    assertThat(refused(risk)).contains("silent-without-quorum");
+    assertThat(refused(new DataLoss.None())).isEmpty();
+    assertThat(refused(new DataLoss.AtRisk(101, "too much"))).contains("loss-not-allowed");
+  }
+
+  /** Exempt clients could keep committing alongside the new primary. */
+  @ParameterizedTest
+  @CsvSource({
+    "ROLE app, silent-without-quorum",
+    "ROLE batch (remote_write),",
+    "SUBSCRIPTION feed,"
+  })
+  void asynchronousRolesBlockFailoverWhilePrimaryMayBeRunning(
+      String exempt, @Nullable String rule) {
+    DataLoss loss = new DataLoss.Unwaited(0, List.of(exempt));
+    assertThat(refused(loss)).isEmpty();
+
+    cluster.mayLive();
+
+    assertThat(refused(loss)).isEqualTo(Optional.ofNullable(rule));
+    assertThat(refused(new DataLoss.Unwaited(0, List.of()))).isEmpty();
+  }
+
+  @Test
+  void policyCanAcceptSplitBrainRisk() {
+    cluster.maxLossBytes(100).mayLive().onSilenceWithoutQuorum(FailureResponse.FAIL_OVER);
+
+    assertThat(refused(new DataLoss.AtRisk(10, "replication is asynchronous"))).isEmpty();
+    assertThat(refused(new DataLoss.Unwaited(0, List.of("ROLE app")))).isEmpty();
+  }
+
+  @Test
+  void dataLossAndSplitBrainNeedSeparateOverrides() {
+    DataLoss risk = new DataLoss.AtRisk(10, "replication is asynchronous");
+    cluster.mayLive();
+
+    assertThat(refused(risk)).contains("loss-not-allowed");
+    assertThat(refused(cluster.ordered("loss-not-allowed"), risk))
+        .contains("silent-without-quorum");
+    assertThat(refused(cluster.ordered("silent-without-quorum"), risk))
+        .contains("loss-not-allowed");
+    assertThat(refused(cluster.ordered("loss-not-allowed", "silent-without-quorum"), risk))
+        .isEmpty();
+  }
+
+  private Optional<String> refused(DataLoss loss) {
+    return refused(cluster, loss);
+  }
+
+  private static Optional<String> refused(TestCluster cluster, DataLoss loss) {
+    return DataLossEstimator.refused(loss, cluster.electorate(), cluster.cluster().policy())
+        .map(FailoverRefusal::rule);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "249, false", "250, true", "251, true"})
+  void lossIsAllowedUpToPolicyLimit(long limit, boolean allowed) {
+    cluster.maxLossBytes(limit);
+
+    DataLoss loss = new DataLoss.AtRisk(250, "replication is asynchronous");
+
+    assertThat(DataLossEstimator.allowed(loss, cluster.cluster().policy())).isEqualTo(allowed);
+  }
+
+  @Test
+  void zeroLossPolicyRefusesUnknownLoss() {
+    DataLoss unknown = new DataLoss.AtRisk(0, "replication is asynchronous");
+
+    assertThat(DataLossEstimator.allowed(unknown, cluster.maxLossBytes(0).cluster().policy())).isFalse();
+    assertThat(DataLossEstimator.allowed(new DataLoss.None(), cluster.cluster().policy())).isTrue();
+  }
+
+  private PromotionCandidate best(List<StandbyPosition> readings) {
+    return CandidateSelector.of(cluster.electorate(), readings).getFirst();
+  }
+
+  private StandbyPosition receiving(String name, long position, String sender) {
+    return new StandbyPosition(
+        cluster.node(name),
+        new Lsn(position),
+        1,
+        false,
+        StandbyPosition.Extent.WHOLE,
+        "it sleeps",
+        cluster.node(sender).replicationAddress());
+  }
+}

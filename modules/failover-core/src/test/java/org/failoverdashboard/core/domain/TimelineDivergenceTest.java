@@ -1,0 +1,125 @@
+package org.failoverdashboard.core.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.domain.RuleTableTest.rule;
+
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.junit.jupiter.api.Test;
+
+/** Standbys whose timelines have parted, or whose primary was never seen. */
+final class TimelineDivergenceTest {
+  @Test
+  void requiresOperatorForDivergedHistories() {
+    TestCluster cluster = TestCluster.dead().receivesNothing("gamma", 900, 2);
+    assertThat(cluster.snapshot().decide().reason())
+        .contains("alpha was on timeline 1, beta is on timeline 1, gamma is on timeline 2");
+
+    assertThat(rule(cluster.ordered("competing-histories", "loss-not-allowed")))
+        .as("lifted without a choice")
+        .isEqualTo("competing-histories");
+    assertThat(rule(cluster.orderedFor("gamma", "loss-not-allowed")))
+        .as("a choice that lifts nothing")
+        .isEqualTo("competing-histories");
+
+    Decision chosen =
+        cluster.orderedFor("gamma", "competing-histories", "loss-not-allowed").snapshot().decide();
+    assertThat(chosen.rule()).isEqualTo("ordered");
+    assertThat(chosen.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
+  }
+
+  @Test
+  void reportsForkFromTimelineHistory() {
+    TestCluster cluster =
+        TestCluster.dead()
+            .receivesNothing("gamma", 0x2000, 2)
+            .history("alpha", 1, "")
+            .history("gamma", 2, "1\t0/300\tno recovery target specified");
+
+    assertThat(cluster.snapshot().decide().reason())
+        .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
+    assertThat(TestCluster.dead().receivesNothing("gamma", 900, 2).snapshot().decide().reason())
+        .endsWith("gamma: the point of divergence from alpha is unknown");
+  }
+
+  @Test
+  void detectsDivergenceWithSameTimelineId() {
+    TestCluster cluster =
+        new TestCluster()
+            .writes("alpha", 0x1000, 2)
+            .refuses("alpha")
+            .receivesNothing("beta", 0x1000, 2)
+            .receivesNothing("gamma", 0x1000, 2)
+            .diagnosed(Kind.PRIMARY_DEAD)
+            .history("alpha", 2, "1\t0/400\tx")
+            .history("beta", 2, "1\t0/400\tx");
+    assertThat(rule(cluster)).isEqualTo("primary-dead");
+
+    cluster.history("gamma", 2, "1\t0/300\tx");
+
+    assertThat(rule(cluster)).isEqualTo("competing-histories");
+    assertThat(cluster.snapshot().decide().reason())
+        .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
+  }
+
+  @Test
+  void ignoresDivergedEarlierTimeline() {
+    TestCluster cluster =
+        new TestCluster()
+            .synchronous("ANY 1 (beta)")
+            .writes("alpha", 0x1000, 2)
+            .refuses("alpha")
+            .receivesNothing("beta", 0x1000, 2)
+            .receivesNothing("gamma", 0x900, 1)
+            .diagnosed(Kind.PRIMARY_DEAD)
+            .history("alpha", 2, "1\t0/400\tx")
+            .history("gamma", 1, "");
+
+    assertThat(rule(cluster)).isEqualTo("primary-dead");
+  }
+
+  @Test
+  void standbyOnEarlierTimelineDoesNotBlockFailover() {
+    TestCluster cluster =
+        TestCluster.healthy()
+            .writes("alpha", 1000, 2)
+            .refuses("alpha")
+            .receivesNothing("beta", 1000, 2)
+            .receivesNothing("gamma", 5000, 1)
+            .synchronous("ANY 1 (beta)");
+
+    assertThat(rule(cluster)).isNotEqualTo("competing-histories");
+  }
+
+  @Test
+  void requiresLossOverrideWhenPrimaryWasNeverSeen() {
+    TestCluster cluster =
+        new TestCluster()
+            .refuses("alpha")
+            .receivesNothing("beta", 900)
+            .receivesNothing("gamma", 1000)
+            .diagnosed(Kind.PRIMARY_DEAD)
+            .ordered("primary-never-seen", "loss-not-allowed");
+
+    Decision decision = cluster.snapshot().decide();
+
+    assertThat(decision.rule()).isEqualTo("ordered");
+    assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(decision.reason())
+        .contains("an unknown amount of data is at risk: the primary was never reached");
+  }
+
+  @Test
+  void rejectsForeignNodesWhenPrimaryWasNeverSeen() {
+    TestCluster cluster =
+        new TestCluster()
+            .refuses("alpha")
+            .receivesNothing("beta", 900)
+            .stranger("gamma", 1000)
+            .diagnosed(Kind.PRIMARY_DEAD)
+            .ordered("primary-never-seen", "loss-not-allowed");
+
+    assertThat(rule(cluster)).isEqualTo("no-candidate");
+  }
+}

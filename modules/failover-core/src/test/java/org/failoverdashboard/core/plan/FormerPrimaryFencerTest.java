@@ -1,0 +1,107 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.junit.jupiter.api.Test;
+
+/** What is under way with the old primary while everything else goes on. */
+class FormerPrimaryFencerTest {
+  private final TestCluster cluster = TestCluster.dead();
+  private final FakeWorld world = new FakeWorld(cluster);
+  private final FakeTime time = new FakeTime();
+  private final Later later = new Later();
+  private final FormerPrimaryFencer old = old(later);
+
+  @Test
+  void stopsFencingWhenCancelled() throws InterruptedException {
+    old.retryFor(Duration.ofSeconds(1));
+    world.server("alpha").down = false;
+
+    old.cancel();
+
+    assertThat(world.log).isEmpty();
+    assertThat(later.cancelled).isEqualTo(1);
+  }
+
+  @Test
+  void cancelsFirstFencingAttempt() throws InterruptedException {
+    old.tryToFence();
+
+    old.cancel();
+
+    assertThat(later.cancelled).isEqualTo(1);
+  }
+
+  @Test
+  void startsInitialAttemptOnlyOnce() throws InterruptedException {
+    old.tryToFence();
+    old.tryToFence();
+
+    assertThat(later.begun).isEqualTo(1);
+  }
+
+  /** At 250, at 500 and at 750 ms, which is the end: it has just been tried. */
+  @Test
+  void retriesUntilDeadline() {
+    old(world).retryFor(Duration.ofMillis(750));
+
+    assertThat(world.log).filteredOn("fence alpha"::equals).hasSize(3);
+    assertThat(time.nanos).isEqualTo(Duration.ofMillis(750).toNanos());
+  }
+
+  @Test
+  void stopsRetryingOnceFenced() {
+    world.server("alpha").down = false;
+
+    old(world).retryFor(Duration.ofMillis(750));
+
+    assertThat(world.log).filteredOn("fence alpha"::equals).hasSize(1);
+    assertThat(time.nanos).isEqualTo(Duration.ofMillis(250).toNanos());
+  }
+
+  private FormerPrimaryFencer old(ParallelExecutor parallelExecutor) {
+    FailoverClaim claim = new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1);
+    StepAuthorizer stepAuthorizer = new StepAuthorizer(claim, world, world, time, StepTimeouts.DEFAULT.intent());
+    world.intents.add(FailoverStep.FENCE + " alpha");
+    return new FormerPrimaryFencer(cluster.electorate(), world, parallelExecutor, stepAuthorizer, time);
+  }
+
+  /** What is begun is done only when somebody waits for it or stops it. */
+  private static final class Later implements ParallelExecutor {
+    int begun;
+    int cancelled;
+
+    @Override
+    public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+      begun++;
+      return new Pending<>() {
+        @Override
+        public Map<Node, T> await() throws InterruptedException {
+          Map<Node, T> done = new HashMap<>();
+          for (Node node : nodes) {
+            try {
+              done.put(node, task.with(node));
+            } catch (NodeOperationException missing) {
+              done.remove(node);
+            }
+          }
+          return done;
+        }
+
+        @Override
+        public void cancel() throws InterruptedException {
+          cancelled++;
+          await();
+        }
+      };
+    }
+  }
+}

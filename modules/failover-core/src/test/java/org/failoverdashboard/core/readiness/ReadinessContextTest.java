@@ -1,0 +1,63 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Who streams from whom, and who is left to be promoted. */
+class ReadinessContextTest {
+  private final TestCluster cluster = TestCluster.healthy();
+  private final Answers servers = new Answers(cluster);
+
+  @Test
+  void standbyListedOnlyByAnotherStandbyIsCascaded() {
+    betaStreamsFrom("another-address")
+        .silent("alpha", Kind.SENDER)
+        .says("alpha", Kind.SENDER, "gamma", "streaming", "")
+        .says("gamma", Kind.SENDER, "beta", "streaming", "");
+
+    assertThat(servers.found()).contains("cascaded beta");
+  }
+
+  @Test
+  void unrelatedReceiverWithSameNameDoesNotImplyCascade() {
+    servers.says("gamma", Kind.SENDER, "beta", "streaming", "");
+
+    assertThat(servers.found("cascaded")).isEmpty();
+  }
+
+  /** As through a tunnel that begins on its own host. */
+  @Test
+  void standbyIsNeverItsOwnUpstream() {
+    assertThat(betaStreamsFrom("beta").found("cascaded")).isEmpty();
+  }
+
+  /** It is dead by then, and what it was last seen to hold still counts. */
+  @Test
+  void primaryRejectingConnectionsDoesNotHideFailoverBlockers() {
+    servers.refuses("alpha", "28P01").set("beta", "allow_alter_system", "off");
+
+    assertThat(servers.found()).contains("loss-not-allowed");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Severity.class)
+  void onlyHighestSeverityBlocksPromotion(Severity severity) {
+    ReadinessContext facts =
+        ReadinessContext.of(cluster.snapshot(), new DeploymentFacts(true, true, null), servers.acts())
+            .after(List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
+
+    assertThat(facts.blocksPromotion(cluster.node("beta"))).isEqualTo(severity == Severity.FORBIDS_BOTH);
+  }
+
+  private Answers betaStreamsFrom(String host) {
+    return servers.silent("beta", Kind.RECEIVER).says("beta", Kind.RECEIVER, "beta", host, "5432");
+  }
+}

@@ -1,0 +1,319 @@
+package org.failoverdashboard.core.supervise;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** An in-memory environment for a supervisor, with a manual clock and scripted observations. */
+public final class SupervisorFixture implements MonitoringService, ParallelExecutor, ControlDatabase, Time {
+  /** Tests have a supervisor consider by themselves. */
+  public static final ClusterSupervisor.WakeSignal NO_BELL =
+      new ClusterSupervisor.WakeSignal() {
+        @Override
+        public void signal() {}
+
+        @Override
+        public void await() {
+          throw new UnsupportedOperationException("nobody would ring");
+        }
+      };
+
+  public final FakeFailoverRepository records = new FakeFailoverRepository();
+  public final FakeServers servers = new FakeServers();
+  public final List<DomainEvent> events = new ArrayList<>();
+  public final List<String> errors = new ArrayList<>();
+  public TestCluster seen;
+
+  /** Beside the one that is supervised. */
+  public final Map<ClusterId, TestCluster> others = new HashMap<>();
+
+  public final List<List<String>> probed = new ArrayList<>();
+  final List<String> streaming = new ArrayList<>();
+  boolean leftAlone;
+  public Set<NodeId> replaced = Set.of();
+  final List<Duration> slept = new ArrayList<>();
+  Runnable onLook = () -> {};
+  public final List<ClusterObserved> fleet = new ArrayList<>();
+  public List<Region> regions = List.of();
+  public boolean blind;
+
+  /** How often the whole fleet was asked for. */
+  public int fleetLooks;
+
+  /** How often something was begun with several servers at once. */
+  int begun;
+
+  /** The servers of whatever was begun and then called off. */
+  final List<List<String>> cancelled = new ArrayList<>();
+
+  /** Everything that was made of any observations. */
+  final Set<Kind> diagnoses = EnumSet.noneOf(Kind.class);
+
+  /** Whatever was observed, this is made of it; null for what it means. */
+  public @Nullable Kind diagnosed;
+
+  public State database = State.READY;
+  private final EventEmitter emitter =
+      new EventEmitter(events::add, () -> new UUID(1, nextId()), this);
+  public long nanos = TestCluster.NOW;
+  private long ids;
+
+  public SupervisorFixture(TestCluster seen) {
+    this.seen = seen;
+  }
+
+  private long nextId() {
+    return ++ids;
+  }
+
+  public EventEmitter emitter() {
+    return emitter;
+  }
+
+  public FailoverCircuitBreaker brake() {
+    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    return new FailoverCircuitBreaker(brake, () -> regions, records, emitter, Actor.observer("here"), this);
+  }
+
+  /** Of an observer that started a minute ago. */
+  public SnapshotFactory situation() {
+    SnapshotFactory snapshotFactory = new SnapshotFactory(this, this, records, records, brake(), this);
+    advance(Duration.ofMinutes(1));
+    return snapshotFactory;
+  }
+
+  public ClusterSupervisor supervisor() {
+    return supervisor(situation());
+  }
+
+  ClusterSupervisor supervisor(SnapshotFactory snapshotFactory) {
+    return supervisor(means(), snapshotFactory, PreflightChecks.NONE);
+  }
+
+  public ClusterSupervisor supervisor(PreflightChecks preflightChecks) {
+    return supervisor(means(), situation(), preflightChecks);
+  }
+
+  public ClusterSupervisor supervisor(SupervisorContext supervisorContext) {
+    return supervisor(supervisorContext, situation(), PreflightChecks.NONE);
+  }
+
+  private ClusterSupervisor supervisor(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, PreflightChecks preflightChecks) {
+    return new ClusterSupervisor(
+        seen.cluster().id(),
+        supervisorContext,
+        snapshotFactory,
+        preflightChecks,
+        ClusterSupervisor.DecisionListener.NONE,
+        NO_BELL);
+  }
+
+  public void advance(Duration time) {
+    nanos += time.toNanos();
+  }
+
+  public SupervisorContext means() {
+    return new SupervisorContext(
+        this,
+        records,
+        records,
+        servers,
+        this,
+        emitter,
+        this,
+        StepTimeouts.DEFAULT,
+        PatroniClient.NONE,
+        (action, error) -> errors.add(action + ": " + error.getMessage()));
+  }
+
+  public FailoverClaim claim() {
+    return new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, seen.electorate(), records.own);
+  }
+
+  /** By the administrator, who lifts no guard. */
+  public PendingOperation order(PendingOperation.Kind kind, String target, String reason) {
+    return new PendingOperation(
+        new UUID(0, 7),
+        seen.cluster().id(),
+        kind,
+        seen.node(target).id(),
+        Set.of(),
+        Actor.person("admin"),
+        reason);
+  }
+
+  /** The records have that node as left over by the failover of the term that is seen. */
+  public void leftOver(UUID incident, NodeId node, boolean passedOver, boolean awaited) {
+    Cluster cluster = seen.cluster();
+    NodeId primary = requireNonNull(cluster.primary());
+    records.leftovers.add(
+        new RejoinCandidate(
+            new UUID(0, 7),
+            incident,
+            cluster.id(),
+            cluster.term(),
+            primary,
+            node,
+            passedOver,
+            awaited));
+  }
+
+  public List<String> eventTypes() {
+    return events.stream().map(DomainEvent::type).toList();
+  }
+
+  @Override
+  public List<ClusterObserved> all() {
+    fleetLooks++;
+    return fleet.isEmpty() ? cluster(seen.cluster().id()).stream().toList() : fleet;
+  }
+
+  @Override
+  public Optional<ClusterObserved> cluster(ClusterId id) {
+    return blind ? Optional.empty() : Optional.of(observed(others.getOrDefault(id, seen)));
+  }
+
+  public ClusterObserved observed() {
+    return observed(seen);
+  }
+
+  private ClusterObserved observed(TestCluster cluster) {
+    ClusterObservations observations = cluster.observations();
+    return new ClusterObserved(observations, diagnosisOf(observations));
+  }
+
+  /** What was seen never grows old here. */
+  @Override
+  public Diagnosis diagnosisOf(ClusterObservations observations) {
+    Diagnosis diagnosis =
+        diagnosed == null
+            ? ClusterDiagnoser.diagnose(observations, TestCluster.NOW)
+            : new Diagnosis(diagnosed, observations.cluster().primary(), "as the test says");
+    diagnoses.add(diagnosis.kind());
+    return diagnosis;
+  }
+
+  @Override
+  public void probeNow(ClusterId cluster, Collection<Node> nodes, Duration timeout) {
+    probed.add(nodes.stream().map(Node::name).toList());
+    onLook.run();
+  }
+
+  @Override
+  public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
+    streaming.add(standby + " from " + from);
+  }
+
+  @Override
+  public void setExternallyManaged(ClusterId cluster, boolean alone) {
+    leftAlone = alone;
+  }
+
+  @Override
+  public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
+    replaced = nodes;
+  }
+
+  @Override
+  public String instanceName() {
+    return "here";
+  }
+
+  /** What is done beside something takes time only of whoever awaits it. */
+  @Override
+  public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+    begun++;
+    long since = nanos;
+    Map<Node, T> done = new LinkedHashMap<>();
+    for (Node node : nodes) {
+      try {
+        done.put(node, task.with(node));
+      } catch (NodeOperationException missing) {
+        done.remove(node);
+      } catch (InterruptedException impossible) {
+        throw new AssertionError(impossible);
+      }
+    }
+    long until = nanos;
+    nanos = since;
+    return new Pending<>() {
+      @Override
+      public Map<Node, T> await() {
+        nanos = Math.max(nanos, until);
+        return done;
+      }
+
+      @Override
+      public void cancel() {
+        cancelled.add(nodes.stream().map(Node::name).toList());
+      }
+    };
+  }
+
+  @Override
+  public Status status() {
+    return new Status(database, "as the test says");
+  }
+
+  @Override
+  public void reportAvailable() {}
+
+  @Override
+  public void reportUnavailable(String reason) {}
+
+  @Override
+  public Instant now() {
+    return Instant.EPOCH;
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanos;
+  }
+
+  @Override
+  public void sleep(Duration duration) {
+    slept.add(duration);
+    nanos += duration.toNanos();
+  }
+}

@@ -1,0 +1,22 @@
+package org.failoverdashboard.failover.api;
+
+import org.failoverdashboard.regions.api.events.Actor;
+import org.jspecify.annotations.Nullable;
+
+/** Shows and releases the mass-failover circuit breaker. */
+public interface CircuitBreakerService {
+  /** Returns this instance's cached state. */
+  CircuitBreakerState state();
+
+  /**
+   * Releases the breaker here at once, and on other instances within about a second. Later failures
+   * can trip it again.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it has not
+   *     tripped on this instance
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the release cannot be
+   *     stored; the breaker then stays tripped
+   */
+  CircuitBreakerState release(Actor by, @Nullable String reason);
+}

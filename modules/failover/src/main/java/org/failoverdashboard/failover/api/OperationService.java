@@ -1,0 +1,94 @@
+package org.failoverdashboard.failover.api;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts and lists user-requested operations. Any instance stores a request in the control
+ * database; the leader instance executes it before it expires.
+ */
+public interface OperationService {
+  /**
+   * An unvalidated request.
+   *
+   * @param cluster the cluster's name
+   * @param target the name of a standby or standby cluster; null for the best candidate
+   * @param lifts the ids of the guards to override
+   * @param reason required
+   */
+  record Request(
+      String cluster,
+      Operation.Kind kind,
+      @Nullable String target,
+      List<String> lifts,
+      @Nullable String reason) {
+    public Request {
+      lifts = List.copyOf(lifts);
+    }
+  }
+
+  /** Returns the violation for a target that is not in the cluster. */
+  static Violation unknownTarget(Cluster cluster) {
+    String names = String.join(", ", cluster.nodes().stream().map(Node::name).toList());
+    return new Violation(
+        "target", "is not a node of " + cluster.name() + "; its nodes are: " + names);
+  }
+
+  /**
+   * Returns what this instance would decide now as the leader.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
+   *     unknown
+   */
+  Decision dryRun(Request request, Actor by);
+
+  /**
+   * Stores an operation and returns its id.
+   *
+   * @param idempotencyKey optional; repeating a request with its key returns the existing id
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
+   *     unknown
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if another
+   *     operation is pending or running, or the key was used for another request
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   */
+  default UUID submit(Request request, Actor by, @Nullable String idempotencyKey) {
+    return submit(request, by, Set.of(by.name()), idempotencyKey);
+  }
+
+  /**
+   * Stores an operation for which several users are accountable.
+   *
+   * @param responsible their names, including the creator of an API key; none of them can approve
+   *     it
+   */
+  UUID submit(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
+
+  /** Finds an operation by id. */
+  Optional<Operation> operation(UUID id);
+
+  /**
+   * The newest first.
+   *
+   * @param before only older ones than this; null from the newest
+   */
+  List<Operation> page(@Nullable UUID before, int limit);
+
+  /**
+   * The newest of some clusters first.
+   *
+   * @param clusters their names
+   * @param before only older ones than this; null from the newest
+   */
+  List<Operation> pageOf(Set<String> clusters, @Nullable UUID before, int limit);
+}

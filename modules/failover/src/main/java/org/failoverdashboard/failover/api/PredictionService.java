@@ -1,0 +1,27 @@
+package org.failoverdashboard.failover.api;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+
+/**
+ * Predicts failover decisions by applying the rules to a hypothetical failure. Reads only memory
+ * and changes nothing.
+ */
+public interface PredictionService {
+  /** Predicts the decision if the primary failed now; empty if the cluster is not monitored yet. */
+  Optional<FailoverPrediction> primaryLost(ClusterId cluster);
+
+  /** Predicts the decision for each cluster with a node in the region, if the region failed now. */
+  List<FailoverPrediction> regionLost(String region);
+
+  /** Returns the current verdict of a cluster, with its details. */
+  ClusterAssessment assess(ClusterId cluster);
+
+  /**
+   * Assesses every monitored cluster. Considers the circuit breaker only if it has tripped:
+   * predicting that for each cluster would take quadratic time.
+   */
+  Map<ClusterId, ClusterAssessment> assessAll();
+}

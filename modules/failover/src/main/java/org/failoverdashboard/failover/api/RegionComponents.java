@@ -1,0 +1,57 @@
+package org.failoverdashboard.failover.api;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The Failover Dashboard components that are configured to be in a region.
+ *
+ * @param observers the instances in the region
+ * @param observersElsewhere how many run in other regions
+ * @param observersUnplaced how many have no configured region
+ * @param controlDatabase according to {@code FAILOVER_DB_REGION}
+ * @param redis according to {@code FAILOVER_REDIS_REGION}
+ */
+public record RegionComponents(
+    List<ObserverThere> observers,
+    int observersElsewhere,
+    int observersUnplaced,
+    boolean controlDatabase,
+    boolean redis) {
+
+  /**
+   * An instance in the region.
+   *
+   * @param leads whether it is the leader instance
+   */
+  public record ObserverThere(String name, boolean leads) {}
+
+  public RegionComponents {
+    observers = List.copyOf(observers);
+  }
+
+  /**
+   * @param controlRegion the region of the control database, if configured
+   * @param redisRegion the region of Redis, if configured
+   */
+  public static RegionComponents of(
+      String region,
+      List<RunningInstance> all,
+      Optional<String> controlRegion,
+      Optional<String> redisRegion) {
+    List<RunningInstance> running =
+        all.stream().filter(it -> it.age().compareTo(RunningInstance.LOST_AFTER) < 0).toList();
+    List<ObserverThere> there =
+        running.stream()
+            .filter(it -> region.equals(it.region()))
+            .map(it -> new ObserverThere(it.name(), it.leads()))
+            .toList();
+    int unplaced = (int) running.stream().filter(it -> it.region() == null).count();
+    return new RegionComponents(
+        there,
+        running.size() - there.size() - unplaced,
+        unplaced,
+        controlRegion.filter(region::equals).isPresent(),
+        redisRegion.filter(region::equals).isPresent());
+  }
+}

@@ -1,0 +1,12 @@
+package org.failoverdashboard.failover.api;
+
+import org.failoverdashboard.regions.api.events.Actor;
+
+/** Checks that a user still has permission when their scheduled switchover is due. */
+@FunctionalInterface
+public interface SwitchoverPermission {
+  /**
+   * @param cluster its name
+   */
+  boolean maySwitchOver(Actor who, String cluster);
+}

@@ -1,0 +1,20 @@
+package org.failoverdashboard.failover.api;
+
+import java.time.Duration;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.jspecify.annotations.Nullable;
+
+/** Takes over a cluster that another Failover Dashboard installation manages. */
+public interface TakeoverService {
+  /**
+   * Makes this installation the cluster's manager.
+   *
+   * @return how long it waits for the other installation to notice
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if no other
+   *     installation manages it
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   */
+  Duration takeOver(Cluster cluster, Actor by, @Nullable String reason);
+}

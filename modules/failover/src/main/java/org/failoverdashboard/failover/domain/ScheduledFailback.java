@@ -1,0 +1,77 @@
+package org.failoverdashboard.failover.domain;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.DailyWindow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans the switchover that fails a primary back to a preferred region, within the policy's hours.
+ *
+ * @param key unique per cluster and day, so that a canceled failback is not rescheduled until the
+ *     next day
+ */
+public record ScheduledFailback(SwitchoverScheduler.Request request, Node target, String key) {
+  /** A region that has only just come back may go again. */
+  private static final Duration STABLE_FOR = Duration.ofMinutes(10);
+
+  /** Spreads the clusters' start times over the first half of the hours. */
+  private static final int SPREAD = 2;
+
+  /** A scheduled switchover must be in the future. */
+  private static final Duration SOON = Duration.ofSeconds(10);
+
+  /**
+   * Returns the failback, if the policy asks for one and a preferred standby has been stable.
+   *
+   * @param closed the codes of closed regions
+   */
+  public static Optional<ScheduledFailback> of(
+      ClusterObservations seen, Set<String> closed, Instant now, long nowNanos) {
+    Cluster cluster = seen.cluster().withClosedRegions(closed);
+    return DailyWindow.of(cluster.policy().home())
+        .flatMap(hours ->
+            cluster.failbackCandidates().stream()
+                .filter(node -> isStable(seen, node, nowNanos))
+                .findFirst()
+                .map(node -> within(hours, cluster, node, now)))
+        .filter(it -> it.request().window().compareTo(SwitchoverScheduler.SHORTEST_WINDOW) >= 0);
+  }
+
+  /** Whether the policy still brings the primary there; it, or the primary, may have changed. */
+  public static boolean wants(Cluster cluster, @Nullable String target) {
+    return DailyWindow.of(cluster.policy().home()).isPresent()
+        && cluster.failbackCandidates().stream().anyMatch(node -> node.name().equals(target));
+  }
+
+  private static ScheduledFailback within(DailyWindow hours, Cluster cluster, Node node, Instant now) {
+    Instant begins = hours.beginning(now);
+    long among = hours.length().toSeconds() / SPREAD;
+    Instant turn = begins.plusSeconds(Math.floorMod(cluster.id().hashCode(), among));
+    Instant soon = now.plus(SOON);
+    Instant at = turn.isBefore(soon) ? soon : turn;
+    return new ScheduledFailback(
+        new SwitchoverScheduler.Request(
+            cluster.name(),
+            node.name(),
+            at,
+            Duration.between(at, begins.plus(hours.length())),
+            "the policy prefers region " + node.region()),
+        node,
+        "home %s %s".formatted(cluster.id(), begins));
+  }
+
+  private static boolean isStable(ClusterObservations seen, Node node, long nowNanos) {
+    return seen.node(node.id())
+        .map(NodeObservations::streamingSinceNanos)
+        .filter(since -> nowNanos - since >= STABLE_FOR.toNanos())
+        .isPresent();
+  }
+}

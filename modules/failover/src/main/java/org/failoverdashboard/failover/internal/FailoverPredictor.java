@@ -1,0 +1,131 @@
+package org.failoverdashboard.failover.internal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
+import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.readiness.VerdictRules;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.failover.api.ClusterAssessment;
+import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+
+/** Predicts the decision for the failure of a primary or a region. */
+final class FailoverPredictor implements PredictionService {
+  private final MonitoringService watches;
+  private final SnapshotFactory snapshotFactory;
+  private final ReadinessMonitor preflight;
+  private final Optional<String> controlRegion;
+
+  /**
+   * @param controlRegion the region of the control database, if configured
+   */
+  FailoverPredictor(
+      MonitoringService watches,
+      SnapshotFactory snapshotFactory,
+      ReadinessMonitor preflight,
+      Optional<String> controlRegion) {
+    this.controlRegion = controlRegion;
+    this.watches = watches;
+    this.snapshotFactory = snapshotFactory;
+    this.preflight = preflight;
+  }
+
+  @Override
+  public Optional<FailoverPrediction> primaryLost(ClusterId cluster) {
+    return watches
+        .cluster(cluster)
+        .map(seen ->
+            explanation(
+                seen.observations().cluster(),
+                true,
+                snapshotFactory.ifPrimaryLost(seen).ifLeading().ifPrimaryDied()));
+  }
+
+  @Override
+  public ClusterAssessment assess(ClusterId cluster) {
+    return watches
+        .cluster(cluster)
+        .map(seen ->
+            assess(
+                seen.diagnosis().kind().acceptsWrites()
+                    ? snapshotFactory.ifPrimaryLost(seen)
+                    : snapshotFactory.snapshot(seen)))
+        .orElse(ClusterAssessment.PENDING);
+  }
+
+  private ClusterAssessment assess(DecisionSnapshot snapshot) {
+    DecisionSnapshot now = snapshot.ifLeading();
+    Cluster cluster = now.observations().cluster();
+    Readiness readiness = preflight.latest(cluster.id()).orElse(null);
+    FailoverPrediction predicted = explanation(cluster, true, now.ifPrimaryDied());
+    FailoverVerdict verdict = VerdictRules.of(now, readiness, predicted.decision());
+    boolean hypothetical =
+        verdict.state() == FailoverState.READY || verdict.state() == FailoverState.NOT_READY;
+    return new ClusterAssessment(verdict, readiness, hypothetical ? predicted : null);
+  }
+
+  @Override
+  public Map<ClusterId, ClusterAssessment> assessAll() {
+    return watches.all().stream()
+        .collect(
+            Collectors.toMap(
+                seen -> seen.observations().cluster().id(),
+                seen -> assess(snapshotFactory.cachedSnapshot(seen))));
+  }
+
+  private FailoverPrediction explanation(Cluster cluster, boolean losesPrimary, DecisionSnapshot supposed) {
+    Readiness readiness = preflight.cached(cluster.id());
+    Decision decision = ReadinessRules.predict(supposed, readiness);
+    // An external failover manager also manages the synchronous standbys.
+    Optional<String> waits =
+        readiness.watchedOnly() ? Optional.empty() : SynchronousQuorumCheck.whyWritesWait(supposed, decision);
+    return new FailoverPrediction(
+        cluster,
+        losesPrimary,
+        decision,
+        RuleTable.failsOverIn(supposed, decision).orElse(null),
+        waits.orElse(null));
+  }
+
+  @Override
+  public List<FailoverPrediction> regionLost(String region) {
+    MassFailure massFailure = snapshotFactory.predictMassFailure(node -> node.region().equals(region));
+    return watches.all().stream()
+        .filter(seen -> touches(seen.observations().cluster(), region))
+        .map(seen -> {
+          Cluster cluster = seen.observations().cluster();
+          DecisionSnapshot without =
+              snapshotFactory.snapshot(seen).ifLeading().withMassFailure(massFailure).ifRegionLost(region);
+          return explanation(
+              cluster,
+              losesPrimary(cluster, region),
+              controlRegion.filter(region::equals).isPresent()
+                  ? without.ifControlDatabaseLost()
+                  : without);
+        })
+        .toList();
+  }
+
+  private static boolean touches(Cluster cluster, String region) {
+    return cluster.nodes().stream().anyMatch(node -> node.region().equals(region));
+  }
+
+  private static boolean losesPrimary(Cluster cluster, String region) {
+    return cluster.nodes().stream()
+        .anyMatch(node -> node.id().equals(cluster.primary()) && node.region().equals(region));
+  }
+}

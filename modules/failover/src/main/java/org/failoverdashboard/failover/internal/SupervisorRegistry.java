@@ -1,0 +1,255 @@
+package org.failoverdashboard.failover.internal;
+
+import static java.util.stream.Collectors.toSet;
+
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.event.Observes;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
+import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
+import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.failover.api.FailoverCapability;
+import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one supervisor thread for each cluster in the inventory. */
+final class SupervisorRegistry implements FailoverCapability {
+  private static final Logger LOG = System.getLogger(SupervisorRegistry.class.getName());
+
+  /** The number of warm-up batches that cover all clusters. */
+  private static final int REHEARSALS = 10;
+
+  private static final int REHEARSED_AT_ONCE = 2;
+
+  private record Running(ClusterSupervisor supervisor, Thread thread) {}
+
+  private record SemaphoreSignal(Semaphore rung) implements ClusterSupervisor.WakeSignal {
+    @Override
+    public void signal() {
+      if (rung.availablePermits() == 0) {
+        rung.release();
+      }
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+      rung.acquire();
+      rung.drainPermits();
+    }
+  }
+
+  private final Inventory inventory;
+  private final JdbcFailoverRepository ledger;
+  private final LeaderLease lease;
+  private final PendingWorkDispatcher workDispatcher;
+  private final BiFunction<ClusterId, ClusterSupervisor.WakeSignal, ClusterSupervisor> supervisors;
+  private final ThreadFactory threads;
+  private final Map<ClusterId, Running> running = new ConcurrentHashMap<>();
+  private final RoundRobinBatcher rehearsing = new RoundRobinBatcher(REHEARSALS);
+  private volatile @Nullable String inTheWay;
+  private volatile boolean ending;
+
+  SupervisorRegistry(
+      Inventory inventory,
+      JdbcFailoverRepository ledger,
+      LeaderLease lease,
+      PendingWorkDispatcher workDispatcher,
+      BiFunction<ClusterId, ClusterSupervisor.WakeSignal, ClusterSupervisor> supervisors,
+      ThreadFactory threads) {
+    this.inventory = inventory;
+    this.ledger = ledger;
+    this.lease = lease;
+    this.workDispatcher = workDispatcher;
+    this.supervisors = supervisors;
+    this.threads = threads;
+  }
+
+  /** Starts and stops supervisors so that they fit the inventory. */
+  synchronized void reconcile() {
+    Set<ClusterId> wanted = inventory.clusters().stream().map(Cluster::id).collect(toSet());
+    for (ClusterId gone : List.copyOf(running.keySet())) {
+      if (!wanted.contains(gone)) {
+        stop(gone);
+      }
+    }
+    wanted.forEach(cluster -> running.computeIfAbsent(cluster, this::start));
+  }
+
+  /** Not in an EJB: its container would take ten times as long as what is done here. */
+  @Dependent
+  static class Listener {
+    static void observed(@Observes ClusterObserved observed, SupervisorRegistry supervisorRegistry) {
+      supervisorRegistry.observed(observed);
+    }
+  }
+
+  /** Passes an observation to its supervisor without blocking. */
+  void observed(ClusterObserved observed) {
+    Running supervised = running.get(observed.observations().cluster().id());
+    if (supervised != null) {
+      supervised.supervisor().observed(observed);
+    }
+  }
+
+  /** Sends a timer tick to every supervisor, because limits and guards expire. */
+  void wakeAll() {
+    running.values().forEach(supervised -> supervised.supervisor().onTick());
+  }
+
+  /** Reads from the control database what has ended, and hands out what was left unfinished. */
+  void readRecords() throws FailoverLogException {
+    workDispatcher.read(new SupervisorWorkReceiver());
+  }
+
+  private final class SupervisorWorkReceiver implements PendingWorkDispatcher.WorkReceiver {
+    @Override
+    public void resume(ClusterId cluster, FailoverClaim claim) {
+      supervisor(cluster).ifPresent(supervisor -> supervisor.resume(claim));
+    }
+
+    @Override
+    public void takeOverIncident(ClusterId cluster, RecordedIncident incident) {
+      supervisor(cluster).ifPresent(supervisor -> supervisor.takeOverIncident(incident));
+    }
+
+    private Optional<ClusterSupervisor> supervisor(ClusterId cluster) {
+      return Optional.ofNullable(running.get(cluster)).map(Running::supervisor);
+    }
+  }
+
+  /** Dispatches the pending operations, unless the instance is stopping. */
+  void dispatchOperations() throws FailoverLogException {
+    if (ending) {
+      return;
+    }
+    workDispatcher.dispatchOperations((cluster, ordered) -> {
+      Running supervised = running.get(cluster);
+      if (supervised != null) {
+        supervised.supervisor().submit(ordered);
+      }
+    });
+  }
+
+  /** Dispatches the pending operations ahead of the periodic job. */
+  void dispatchNow() {
+    try {
+      dispatchOperations();
+    } catch (FailoverLogException later) {
+      LOG.log(
+          Level.WARNING,
+          "Could not read the pending operations; retrying in a second: {0}",
+          later.reason());
+    }
+  }
+
+  /** Warms up the failover code. A few clusters per call are enough for that. */
+  void warmUp() {
+    List<ClusterId> some =
+        rehearsing.next(running.keySet()).stream().limit(REHEARSED_AT_ONCE).toList();
+    for (ClusterId cluster : some) {
+      Running supervised = running.get(cluster);
+      if (supervised != null) {
+        untilInterrupted(supervised.supervisor()::warmUp);
+      }
+    }
+  }
+
+  /** Runs a failover's statements on the control database as a dry run. */
+  void dryRunRecords() {
+    String before = inTheWay;
+    inTheWay = objection();
+    if (inTheWay != null && !inTheWay.equals(before)) {
+      LOG.log(
+          Level.WARNING,
+          "Failover is not possible, because it could not be recorded: {0}",
+          inTheWay);
+    }
+  }
+
+  private @Nullable String objection() {
+    try {
+      ledger.checkEncryption();
+      if (lease.leading()) {
+        ledger.dryRun(lease.token());
+      }
+      return null;
+    } catch (FailoverLogException found) {
+      return found.reason();
+    }
+  }
+
+  @Override
+  public Optional<String> blocker() {
+    return Optional.ofNullable(inTheWay);
+  }
+
+  /** Stops dispatching operations. */
+  void stopDispatching() {
+    ending = true;
+  }
+
+  /** Asks the supervisors to stop after any running failover. */
+  void end() {
+    running.values().forEach(supervised -> supervised.supervisor().stop());
+  }
+
+  boolean haveEnded() {
+    return running.values().stream().noneMatch(supervised -> supervised.thread().isAlive());
+  }
+
+  synchronized void stopAll() {
+    List.copyOf(running.keySet()).forEach(this::stop);
+  }
+
+  private Running start(ClusterId cluster) {
+    ClusterSupervisor supervisor = supervisors.apply(cluster, new SemaphoreSignal(new Semaphore(0)));
+    Consumer<RuntimeException> failures =
+        unexpected ->
+            LOG.log(
+                Level.ERROR,
+                "The failover decision for cluster " + cluster + " failed",
+                unexpected);
+    Thread thread = threads.newThread(() -> untilInterrupted(() -> supervisor.run(failures)));
+    thread.setName("supervise-" + cluster);
+    thread.start();
+    return new Running(supervisor, thread);
+  }
+
+  @FunctionalInterface
+  private interface Work {
+    void run() throws InterruptedException;
+  }
+
+  private static void untilInterrupted(Work work) {
+    try {
+      work.run();
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void stop(ClusterId cluster) {
+    Running supervised = running.remove(cluster);
+    if (supervised != null) {
+      supervised.thread().interrupt();
+    }
+  }
+}

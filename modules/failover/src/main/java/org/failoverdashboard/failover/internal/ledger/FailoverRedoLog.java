@@ -1,0 +1,195 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements.Change;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this instance's failover records in memory, and rewrites any that the control database
+ * loses. An asynchronously replicated control database can lose its last commits in its own
+ * failover (PostgreSQL manual, 26.2.8).
+ *
+ * <p>Invariant: a failover that another instance has resumed is never rewritten.
+ */
+final class FailoverRedoLog {
+  /** The maximum number of failovers kept. */
+  private static final int KEPT = 100;
+
+  /** Finds failovers that are missing, or are running with only this instance's steps. */
+  private static final String UNFINISHED =
+      """
+      select known, id is null, (select count(*) from failover_step where failover_id = id)
+      from unnest(?::text[]::uuid[]) known left join failover on id = known
+      where id is null or state = 'RUNNING' and not exists (
+        select from failover_step where failover_id = id and observer <> ?)
+      """;
+
+  private record Row(UUID failover, boolean gone, int steps) {}
+
+  /**
+   * One that is recorded again.
+   *
+   * @param published null where it had not come so far
+   */
+  record Redone(FailoverClaim claim, @Nullable NodeId published) {}
+
+  private static final class Recorded {
+    final FailoverClaim claim;
+
+    /** The first one makes its row. */
+    final List<Change> changes = new ArrayList<>();
+
+    /** Each step and its node once, as in their table. */
+    final Set<List<@Nullable Object>> steps = new HashSet<>();
+
+    @Nullable NodeId published;
+    boolean ended;
+
+    Recorded(FailoverClaim claim) {
+      this.claim = claim;
+    }
+  }
+
+  /** Of a failover at one moment: all of it was committed by then. */
+  private record Known(Redone redone, List<Change> changes, int steps, boolean ended) {}
+
+  private final LeaseGuardedStatements statements;
+  private final String observer;
+
+  /** In the order in which they began. */
+  private final Map<UUID, Recorded> recorded = new LinkedHashMap<>();
+
+  FailoverRedoLog(LeaseGuardedStatements statements, String observer) {
+    this.statements = statements;
+    this.observer = observer;
+  }
+
+  // ---- what was recorded
+
+  /** Remembers a new failover, with the statement that recreates its row if it is missing. */
+  synchronized void began(FailoverClaim claim, String sql, @Nullable Object... values) {
+    recorded.put(claim.id(), new Recorded(claim));
+    append(claim, sql, values);
+    if (recorded.size() > KEPT) {
+      recorded.remove(recorded.keySet().iterator().next());
+    }
+  }
+
+  /**
+   * Returns whether the failover started here. If its row is lost, its operation looks pending
+   * again but must not restart.
+   */
+  synchronized boolean hasBegun(UUID failover) {
+    return recorded.containsKey(failover);
+  }
+
+  void append(FailoverClaim claim, String sql, @Nullable Object... values) {
+    note(claim, its -> its.changes.add(new Change(sql, Arrays.asList(values))));
+  }
+
+  /**
+   * @param values the step and its node come first
+   */
+  synchronized void intended(FailoverClaim claim, String sql, @Nullable Object... values) {
+    append(claim, sql, values);
+    note(claim, its -> its.steps.add(Arrays.asList(values).subList(0, 2)));
+  }
+
+  void published(FailoverClaim claim, NodeId primary) {
+    note(claim, its -> its.published = primary);
+  }
+
+  void ended(FailoverClaim claim) {
+    note(claim, its -> its.ended = true);
+  }
+
+  /** Ignores failovers that another instance started. */
+  private synchronized void note(FailoverClaim claim, Consumer<Recorded> what) {
+    Recorded its = recorded.get(claim.id());
+    if (its != null) {
+      what.accept(its);
+    }
+  }
+
+  // ---- recording it again
+
+  /** Rewrites failovers that are missing, or that ended but are stored as running. */
+  List<Redone> restore(long token) throws FailoverLogException {
+    return restore(known(), token, false);
+  }
+
+  /**
+   * Rewrites one failover, including missing steps. Step order identifies the chosen node, so only
+   * the thread that resumes it may call this.
+   */
+  List<Redone> restore(FailoverClaim claim) throws FailoverLogException {
+    Known one = known().get(claim.id());
+    return one == null ? List.of() : restore(Map.of(claim.id(), one), claim.token(), true);
+  }
+
+  private List<Redone> restore(Map<UUID, Known> known, long token, boolean steps)
+      throws FailoverLogException {
+    Map<UUID, Row> unfinished = unfinished(known.keySet());
+    List<Redone> again = new ArrayList<>();
+    for (Known each : known.values()) {
+      FailoverClaim claim = each.redone().claim();
+      Row row = unfinished.get(claim.id());
+      if (row != null && (row.gone() || each.ended() || (steps && row.steps() < each.steps()))) {
+        List<Change> all = each.changes();
+        if (statements.all(token, row.gone() ? all : all.subList(1, all.size()))) {
+          again.add(each.redone());
+        } else if (staysLost(row, token)) {
+          forget(claim);
+        }
+      }
+    }
+    return again;
+  }
+
+  /**
+   * Whether the cluster has gone on without it. A lease that went back too is renewed soon, and
+   * another thread may have been quicker.
+   */
+  private boolean staysLost(Row row, long token) throws FailoverLogException {
+    return statements.holds(token) && unfinished(Set.of(row.failover())).containsValue(row);
+  }
+
+  private Map<UUID, Row> unfinished(Set<UUID> known) throws FailoverLogException {
+    Map<UUID, Row> rows = new LinkedHashMap<>();
+    if (!known.isEmpty()) {
+      Object ids = known.stream().map(UUID::toString).toArray(String[]::new);
+      statements
+          .read(
+              UNFINISHED,
+              row -> new Row(row.getObject(1, UUID.class), row.getBoolean(2), row.getInt(3)),
+              ids,
+              observer)
+          .forEach(row -> rows.put(row.failover(), row));
+    }
+    return rows;
+  }
+
+  private synchronized Map<UUID, Known> known() {
+    Map<UUID, Known> known = new LinkedHashMap<>();
+    recorded.forEach((id, its) -> {
+      Redone redone = new Redone(its.claim, its.published);
+      known.put(id, new Known(redone, List.copyOf(its.changes), its.steps.size(), its.ended));
+    });
+    return known;
+  }
+
+  private synchronized void forget(FailoverClaim claim) {
+    recorded.remove(claim.id());
+  }
+}

@@ -1,0 +1,183 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import static org.failoverdashboard.core.plan.FailoverLogException.Kind.NOT_LEADING;
+import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs statements that change the control database only while this instance holds the lease. The
+ * check is part of each statement, so it is atomic with the change.
+ */
+public final class LeaseGuardedStatements {
+  /** Begins such a statement; takes the lease's name, holder and token as its parameters. */
+  public static final String HELD =
+      """
+      with held as (
+        select token from lease
+        where name = ? and holder = ? and token = ? and expires_at > clock_timestamp()
+        for share)
+      """;
+
+  /** Of a failover that has begun already (PostgreSQL manual, appendix A). */
+  private static final String UNIQUE_VIOLATION = "23505";
+
+  /** The class of violated constraints. */
+  private static final String CONTRADICTION = "23";
+
+  private final DataSource database;
+  private final String holder;
+
+  /**
+   * @param holder this instance's lease holder name
+   */
+  public LeaseGuardedStatements(DataSource database, String holder) {
+    this.database = database;
+    this.holder = holder;
+  }
+
+  /** Returns how many rows were changed. */
+  public int update(String sql, long token, @Nullable Object... parameters) throws FailoverLogException {
+    return execute(
+        sql,
+        statement -> {
+          bind(statement, token, parameters);
+          return statement.executeUpdate();
+        });
+  }
+
+  /** Whether the control database has the lease as held with that token now. */
+  boolean holds(long token) throws FailoverLogException {
+    return !read(HELD + "select token from held", row -> row.getLong(1), LeaderLease.NAME, holder, token)
+        .isEmpty();
+  }
+
+  /** Every row or none; the driver sends a batch as one transaction. */
+  void batch(String sql, long token, List<@Nullable Object[]> rows, String otherwise)
+      throws FailoverLogException {
+    int[] changed =
+        execute(
+            sql,
+            statement -> {
+              for (@Nullable Object[] row : rows) {
+                bind(statement, token, row);
+                statement.addBatch();
+              }
+              return statement.executeBatch();
+            });
+    for (int count : changed) {
+      requireOne(count, otherwise);
+    }
+  }
+
+  /** A statement that takes the lease first, and its other parameters. */
+  record Change(String sql, List<@Nullable Object> values) {}
+
+  /**
+   * All of them or none.
+   *
+   * @return false when none was made: the first one changed nothing, or they contradict what the
+   *     database holds
+   */
+  boolean all(long token, List<Change> changes) throws FailoverLogException {
+    try {
+      return ControlSql.transaction(
+          database,
+          connection -> {
+            int made = 0;
+            for (Change change : changes) {
+              try (PreparedStatement statement = connection.prepareStatement(change.sql())) {
+                bind(statement, token, change.values().toArray());
+                if (statement.executeUpdate() == 0 && made == 0) {
+                  return false;
+                }
+                made++;
+              }
+            }
+            return made > 0;
+          });
+    } catch (SQLException failure) {
+      if (String.valueOf(failure.getSQLState()).startsWith(CONTRADICTION)) {
+        return false;
+      }
+      throw explained(failure);
+    }
+  }
+
+  @FunctionalInterface
+  interface Reading<T> {
+    T from(ResultSet row) throws SQLException;
+  }
+
+  /** Reads without need of the lease. */
+  <T> List<T> read(String sql, Reading<T> reading, @Nullable Object... parameters)
+      throws FailoverLogException {
+    return execute(
+        sql,
+        statement -> {
+          for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+          }
+          List<T> read = new ArrayList<>();
+          try (ResultSet row = statement.executeQuery()) {
+            while (row.next()) {
+              read.add(reading.from(row));
+            }
+          }
+          return read;
+        });
+  }
+
+  @FunctionalInterface
+  interface Asking<T> {
+    T of(PreparedStatement statement) throws SQLException;
+  }
+
+  <T> T execute(String sql, Asking<T> asking) throws FailoverLogException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(sql)) {
+      return asking.of(statement);
+    } catch (SQLException failure) {
+      throw explained(failure);
+    }
+  }
+
+  private static FailoverLogException explained(SQLException failure) {
+    if (UNIQUE_VIOLATION.equals(failure.getSQLState())) {
+      return new FailoverLogException(
+          NOT_LEADING, "another instance has already recorded this change", failure);
+    }
+    return new FailoverLogException(UNAVAILABLE, "control database error: " + Sql.errorSummary(failure), failure);
+  }
+
+  private void bind(PreparedStatement statement, long token, @Nullable Object... parameters)
+      throws SQLException {
+    statement.setString(1, LeaderLease.NAME);
+    statement.setString(2, holder);
+    statement.setLong(3, token);
+    for (int i = 0; i < parameters.length; i++) {
+      Object value = parameters[i];
+      if (value instanceof byte[] bytes) {
+        statement.setBytes(4 + i, bytes);
+      } else {
+        statement.setObject(4 + i, value);
+      }
+    }
+  }
+
+  static void requireOne(int rows, String otherwise) throws FailoverLogException {
+    if (rows != 1) {
+      throw new FailoverLogException(NOT_LEADING, otherwise);
+    }
+  }
+}

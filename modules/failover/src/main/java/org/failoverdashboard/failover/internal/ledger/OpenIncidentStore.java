@@ -1,0 +1,78 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.FailoverLogException.Kind;
+import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+
+/** Stores the open incidents in the control database. */
+final class OpenIncidentStore {
+  private static final String OPENED =
+      """
+      insert into open_incident (cluster_id, incident_id, primary_name) values (?, ?, ?)
+      on conflict (cluster_id) do nothing
+      """;
+
+  /** Leaves most connections to the lease, failovers and alerts when many clusters fail at once. */
+  private static final int AT_ONCE = 4;
+
+  private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final LeaseGuardedStatements statements;
+  private final Semaphore places = new Semaphore(AT_ONCE, true);
+
+  OpenIncidentStore(LeaseGuardedStatements statements) {
+    this.statements = statements;
+  }
+
+  void opened(RecordedIncident incident) throws FailoverLogException {
+    change(
+        OPENED,
+        statement -> {
+          statement.setObject(1, incident.cluster().value());
+          statement.setObject(2, incident.id());
+          statement.setString(3, incident.primary());
+          return statement.executeUpdate();
+        });
+  }
+
+  void ended(UUID incident) throws FailoverLogException {
+    change(
+        "delete from open_incident where incident_id = ?",
+        statement -> {
+          statement.setObject(1, incident);
+          return statement.executeUpdate();
+        });
+  }
+
+  private void change(String sql, LeaseGuardedStatements.Asking<Integer> change) throws FailoverLogException {
+    try {
+      if (!places.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new FailoverLogException(Kind.UNAVAILABLE, "the control database is overloaded");
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new FailoverLogException(Kind.UNAVAILABLE, "this instance is shutting down", stopped);
+    }
+    try {
+      statements.execute(sql, change);
+    } finally {
+      places.release();
+    }
+  }
+
+  List<RecordedIncident> open() throws FailoverLogException {
+    return statements.read(
+        "select incident_id, cluster_id, primary_name from open_incident",
+        row ->
+            new RecordedIncident(
+                row.getObject(1, UUID.class),
+                new ClusterId(row.getObject(2, UUID.class)),
+                row.getString(3)));
+  }
+}

@@ -1,0 +1,80 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+
+/** Stores each standby's {@code primary_conninfo}, encrypted. */
+public final class StandbyUpstreamStore implements ReplicationSlotReconciler.NodeSettingStore {
+  private static final String NOTE =
+      """
+      insert into node_upstream (node_id, upstream)
+      select id, ? from node where id = ?
+      on conflict (node_id) do update
+        set upstream = excluded.upstream, noted_at = excluded.noted_at
+      """;
+
+  private final DataSource database;
+  private final SecretCipher secretCipher;
+  private final Map<NodeId, String> last = new ConcurrentHashMap<>();
+
+  public StandbyUpstreamStore(DataSource database, SecretCipher secretCipher) {
+    this.database = database;
+    this.secretCipher = secretCipher;
+  }
+
+  /** Skips values that were encrypted with another key, so that they are stored again. */
+  @Override
+  public Map<NodeId, String> read() throws SQLException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement("select node_id, upstream from node_upstream");
+        ResultSet row = statement.executeQuery()) {
+      Map<NodeId, String> known = new HashMap<>();
+      while (row.next()) {
+        UUID node = row.getObject(1, UUID.class);
+        try {
+          known.put(new NodeId(node), secretCipher.decrypt(node, row.getBytes(2)));
+        } catch (MissingSecretException other) {
+          known.remove(new NodeId(node));
+        }
+      }
+      last.putAll(known);
+      return known;
+    }
+  }
+
+  /** Returns the cached value, for use while the control database is unavailable. */
+  Optional<String> remembered(NodeId node) {
+    return Optional.ofNullable(last.get(node));
+  }
+
+  /** Stores nothing without a secret key. A readiness check reports the missing key. */
+  @Override
+  public void save(NodeId node, String upstream) throws SQLException {
+    byte[] sealed;
+    try {
+      sealed = secretCipher.encrypt(node.value(), upstream);
+    } catch (MissingSecretException told) {
+      return;
+    }
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(NOTE)) {
+      statement.setBytes(1, sealed);
+      statement.setObject(2, node.value());
+      statement.executeUpdate();
+      last.put(node, upstream);
+    }
+  }
+}

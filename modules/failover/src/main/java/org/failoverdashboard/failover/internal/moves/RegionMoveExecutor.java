@@ -1,0 +1,314 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import static java.util.stream.Collectors.toCollection;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.domain.SwitchoverTargets;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.failover.api.RegionMoveService.Request;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Member;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+
+/**
+ * Executes evacuations and failbacks, with one switchover per cluster and a few at a time.
+ *
+ * <p>Invariant: any leader instance can continue from the control database alone. Each switchover
+ * has an idempotency key, so it is submitted only once.
+ */
+public final class RegionMoveExecutor {
+  private static final Logger LOG = System.getLogger(RegionMoveExecutor.class.getName());
+
+  /** Each switchover interrupts writes, and clusters may share hosts. */
+  private static final int MOST_AT_ONCE = 8;
+
+  /** Between near regions an undisturbed switchover has ended before (docs/benchmarks.md). */
+  private static final Duration QUICK = Duration.ofMillis(200);
+
+  /** How long a rejoin delays other clusters on the same hosts. */
+  private static final Duration COPY = Duration.ofMinutes(1);
+
+  /** The number of automatic attempts per cluster. */
+  private static final int ATTEMPTS = 3;
+
+  private final DefaultRegionMoveService moves;
+  private final RegionMoveStore store;
+  private final OperationService operationService;
+  private final Inventory inventory;
+  private final MonitoringService watches;
+  private final SnapshotFactory snapshotFactory;
+  private final PreflightChecks preflightChecks;
+  private final Leadership leadership;
+
+  public RegionMoveExecutor(
+      DefaultRegionMoveService moves,
+      RegionMoveStore store,
+      OperationService operationService,
+      Inventory inventory,
+      MonitoringService watches,
+      SnapshotFactory snapshotFactory,
+      PreflightChecks preflightChecks,
+      Leadership leadership) {
+    this.moves = moves;
+    this.store = store;
+    this.operationService = operationService;
+    this.inventory = inventory;
+    this.watches = watches;
+    this.snapshotFactory = snapshotFactory;
+    this.preflightChecks = preflightChecks;
+    this.leadership = leadership;
+  }
+
+  /**
+   * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called
+   * every second.
+   */
+  public void reconcile() throws SQLException {
+    snapshotFactory.closed(store.closed());
+    if (leadership.leading()) {
+      store.addArrivedPrimaries();
+      List<Stored> latest = store.read(RegionMoveStore.LATEST);
+      Set<String> busy = busyHosts(latest);
+      for (Stored move : latest.stream().filter(it -> it.move().endedAt() == null).toList()) {
+        if (move.move().kind() == Kind.RETURN) {
+          store.keepArrived(move);
+        }
+        boolean arrived = move.count(State.MOVED) == move.rows().size();
+        if (arrived || (!move.move().held() && !advance(move, busy))) {
+          store.end(move, List.of());
+        }
+      }
+      for (Stored closing : store.read(RegionMoveStore.CLOSING)) {
+        if (closing.move().drill() && closing.move().endedAt() != null) {
+          failBack(closing);
+        }
+      }
+    }
+  }
+
+  /**
+   * Starts a drill's failback on behalf of its requester. There is no time limit, because the
+   * previous leader instance may have failed.
+   */
+  private void failBack(Stored there) throws SQLException {
+    RegionMove move = there.move();
+    List<String> regions = move.regions();
+    Request back =
+        new Request(
+            Kind.RETURN,
+            regions.getFirst(),
+            regions.size() > 1,
+            truncate("back after the drill: " + move.reason()),
+            true);
+    try {
+      moves.begin(back, move.orderedBy(), there.responsible(), "back-of-" + move.id());
+    } catch (InventoryConflictException | NotInInventoryException gone) {
+      // A user has just failed back or deleted the region.
+      LOG.log(Level.DEBUG, gone.getMessage());
+    } catch (ControlDatabaseException away) {
+      throw new SQLException(away.getMessage(), away);
+    }
+  }
+
+  private static String truncate(String reason) {
+    return reason.substring(0, Math.min(reason.length(), ReasonValidator.LONGEST));
+  }
+
+  /** Submits the next switchovers. Returns false if no work is left. */
+  private boolean advance(Stored move, Set<String> busy) throws SQLException {
+    // A waiting cluster must not block the retries of others.
+    return submitNext(move, busy) > 0
+        || triedAgain(move)
+        || move.count(State.MOVING) + move.count(State.WAITING) > 0;
+  }
+
+  /**
+   * Returns the hosts with a running switchover or rejoin. More load there would lengthen the
+   * outage.
+   */
+  private Set<String> busyHosts(List<Stored> latest) {
+    Set<NodeId> copied = snapshotFactory.rejoiningSince(COPY);
+    return Stream.concat(
+            latest.stream()
+                .flatMap(move -> move.rows().stream())
+                .filter(row -> row.moves() || recovers(row))
+                .flatMap(this::hosts),
+            watches.all().stream()
+                .map(seen -> seen.observations().cluster())
+                .filter(
+                    cluster -> cluster.nodes().stream().map(Node::id).anyMatch(copied::contains))
+                .flatMap(RegionMoveExecutor::hosts))
+        .collect(toCollection(HashSet::new));
+  }
+
+  /**
+   * Submits switchovers and returns how many are running.
+   *
+   * @param busy the hosts to skip; updated by this method
+   */
+  private long submitNext(Stored move, Set<String> busy) throws SQLException {
+    long moveService = move.rows().stream().filter(Row::moves).count();
+    int atOnce = concurrencyLimit(move.move().clusters());
+    for (Row row : move.rows()) {
+      boolean next =
+          moveService < atOnce
+              && row.member().state() == State.WAITING
+              && !row.busy()
+              && hosts(row).noneMatch(busy::contains)
+              && (move.move().kind() == Kind.EVACUATE || hasCaughtUp(row.home()));
+      if (next && submit(move, row)) {
+        moveService++;
+        hosts(row).forEach(busy::add);
+      }
+    }
+    return moveService;
+  }
+
+  private Stream<String> hosts(Row row) {
+    return watches.cluster(row.home().cluster()).stream()
+        .flatMap(seen -> hosts(seen.observations().cluster()));
+  }
+
+  private static Stream<String> hosts(Cluster cluster) {
+    return cluster.nodes().stream().map(node -> node.replicationAddress().host());
+  }
+
+  /** Whether it moved a moment ago, and its old primary is about to be made a standby. */
+  private boolean recovers(Row row) {
+    ClusterId cluster = row.home().cluster();
+    return row.member().state() == State.MOVED
+        && row.lately()
+        && preflightChecks.cached(cluster).findings().stream()
+            .noneMatch(found -> found.check().equals("no-rejoin-command"))
+        && watches
+            .cluster(cluster)
+            .filter(seen -> seen.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
+            .isPresent();
+  }
+
+  /**
+   * Returns the concurrency limit: one, plus one for every two consecutive fast switchovers. Fast
+   * means at most twice the duration of this move's fastest, which allows for distant regions.
+   */
+  static int concurrencyLimit(List<Member> clusters) {
+    List<Course> courses = clusters.stream().flatMap(RegionMoveExecutor::course).toList();
+    Duration limit =
+        courses.stream()
+            .filter(Course::moved)
+            .map(course -> course.took().multipliedBy(2))
+            .min(Comparator.naturalOrder())
+            .filter(twice -> twice.compareTo(QUICK) > 0)
+            .orElse(QUICK);
+    long quick =
+        courses.stream()
+            .sorted(Comparator.comparing(Course::endedAt).reversed())
+            .takeWhile(course -> course.moved() && course.took().compareTo(limit) <= 0)
+            .count();
+    return (int) Math.min(MOST_AT_ONCE, 1 + quick / 2);
+  }
+
+  private record Course(Instant endedAt, Duration took, boolean moved) {}
+
+  private static Stream<Course> course(Member member) {
+    Instant begun = member.begunAt();
+    Instant ended = member.endedAt();
+    return begun == null || ended == null
+        ? Stream.empty()
+        : Stream.of(
+            new Course(ended, Duration.between(begun, ended), member.state() == State.MOVED));
+  }
+
+  /** Retries failed clusters, and returns whether a retry has started or may start soon. */
+  private boolean triedAgain(Stored move) throws SQLException {
+    boolean open = false;
+    for (Row row : move.rows()) {
+      if (row.member().state() == State.LEFT && row.attempt() % ATTEMPTS != 0) {
+        boolean could = couldMove(move.move(), row.home());
+        if (could) {
+          store.retry(move, row);
+        }
+        open |= could || row.lately();
+      }
+    }
+    return open;
+  }
+
+  private boolean couldMove(RegionMove move, Home home) {
+    return watches
+        .cluster(home.cluster())
+        .map(seen -> moves.switchOver(move.kind(), move.drill(), home, seen, snapshotFactory.closed()))
+        .filter(decision -> decision.outcome() == DecisionOutcome.SWITCH_OVER)
+        .isPresent();
+  }
+
+  /** Returns whether the original primary has caught up, which the switchover requires. */
+  private boolean hasCaughtUp(Home home) {
+    return watches
+        .cluster(home.cluster())
+        .map(snapshotFactory::snapshot)
+        .filter(seen -> SwitchoverTargets.isCaughtUp(seen, home.node()))
+        .isPresent();
+  }
+
+  /** Submits the switchover. Returns false if the cluster is busy. */
+  private boolean submit(Stored move, Row row) throws SQLException {
+    boolean back = move.move().kind() == Kind.RETURN;
+    String reason =
+        (back ? "failing back " : "evacuating ")
+            + move.move().place()
+            + ": "
+            + move.move().reason();
+    boolean practises =
+        inventory
+            .cluster(row.home().cluster())
+            .filter(cluster -> moves.usesDrill(move.move().kind(), move.move().drill(), cluster))
+            .isPresent();
+    OperationService.Request order =
+        new OperationService.Request(
+            row.member().cluster(),
+            practises ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER,
+            back ? row.member().home() : null,
+            List.of(),
+            truncate(reason));
+    try {
+      operationService.submit(order, move.move().orderedBy(), move.responsible(), move.key(row));
+      return true;
+    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
+      // Another operation is running, or the inventory has just changed.
+      LOG.log(Level.DEBUG, later.getMessage());
+      return false;
+    } catch (ControlDatabaseException away) {
+      throw new SQLException(away.getMessage(), away);
+    }
+  }
+}

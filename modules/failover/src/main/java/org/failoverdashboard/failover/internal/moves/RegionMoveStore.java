@@ -1,0 +1,626 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Member;
+import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
+import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.jspecify.annotations.Nullable;
+
+/** Stores evacuations and failbacks in the control database. */
+public final class RegionMoveStore {
+  static final String ALL = "order by id desc limit 100";
+  static final String ONE = "where id = ?";
+  static final String OPEN = "where ended_at is null order by id";
+
+  /** Also those whose last old primary may not be a standby yet. */
+  static final String LATEST =
+      "where ended_at is null or ended_at > clock_timestamp() - interval '10 s' order by id";
+
+  static final String CLOSING = "where kind = 'EVACUATE' and opened_at is null order by id";
+
+  private static final String TABLE = "region_move";
+
+  private static final String MOVES = "select * from region_move ";
+
+  /**
+   * Joins each cluster of a move with its destination. A cluster has failed back once any node in
+   * its original region is the primary. If the original node was deleted, any region of the move
+   * counts.
+   */
+  private static final String PLACES =
+      """
+      region_move_cluster member
+        join region_move move on move.id = member.move_id
+        join cluster on cluster.id = member.cluster_id
+        left join node home on home.id = member.home
+        left join node heir on heir.id = cluster.primary_node
+        cross join lateral (
+          select coalesce(heir.region_code = home.region_code,
+                          heir.region_code = any (move.regions), false) as at_home) stands
+        cross join lateral (
+          select case move.kind when 'RETURN' then stands.at_home
+                   else (heir.region_code = any (move.regions)) is not true end as there) place
+      """;
+
+  /** Finds unplanned failovers that happened before the cluster reached its destination. */
+  private static final String LOST =
+      """
+      from failover lost
+      where lost.cluster_id = cluster.id and lost.state = 'COMPLETED' and lost.target is null
+        and lost.started_at > move.ordered_at
+        and lost.started_at < coalesce(move.ended_at, 'infinity')
+        and case move.kind when 'RETURN' then not exists (
+                   select from failover came join node on node.id = came.new_primary
+                   where came.cluster_id = cluster.id and came.state = 'COMPLETED'
+                     and came.started_at > move.ordered_at and came.term < lost.term
+                     and node.region_code = home.region_code)
+                 else not exists (
+                   select from node
+                   where node.id = lost.old_primary and node.region_code <> all (move.regions)) end
+      """;
+
+  /**
+   * Reads each cluster with its latest operation, any unplanned failover, and all incidents. An
+   * operation that Patroni executes has no failover row.
+   */
+  private static final String MEMBERS =
+      """
+      select move.id as move, cluster.id, cluster.name, member.home, member.attempt, member.arrived,
+             home.name as home_name, heir.name as primary_name,
+             stands.at_home, place.there,
+             operation.id as operation,
+             case when failover.id is not null then failover.state
+                  when operation.ended_as is not null then operation.ended_as
+                  when {until} <= clock_timestamp() then 'EXPIRED'
+                  when operation.id is not null then 'RUNNING'
+                  when move.kind = 'RETURN' and (other.id is not null or exists ({busy}))
+                    then 'WAITING'
+                  when move.kind = 'RETURN' and home.id is null then 'HOMELESS' end as state,
+             case when loss.id is not null then 'its primary failed and was replaced: ' || loss.reason
+                  when failover.state = 'ABANDONED' then failover.reason
+                  when operation.id is not null
+                    then coalesce(operation.outcome, failover.reason,
+                                  case when {until} <= clock_timestamp()
+                                       then 'no leader instance started it in time' end)
+                  when move.kind = 'RETURN' and home.id is null and not place.there
+                    then 'its original primary is no longer in the inventory'
+                  when not member.arrived and move.ended_at is null
+                    then 'its region was evacuated again before its turn'
+                  when not member.arrived then 'the move was ended before its turn'
+                  when cluster.paused and member.arrived is null and not place.there
+                    then 'the cluster is paused: resume it'
+                  when exists ({busy}) then 'another operation is pending or running'
+                  when other.id is not null then 'its primary is being replaced' end as said,
+             loss.id is not null as replaced,
+             coalesce(loss.incident_id, failover.incident_id, operation.incident_id)
+               as incident_id,
+             array_remove(array(
+               select coalesce((select incident_id from failover tried where tried.id = ordered.id),
+                               ordered.incident_id)
+               from operation ordered
+               where ordered.ordered_by = move.ordered_by and ordered.idempotency_key = any (array(
+                 select {key} || attempt from generate_series(1, member.attempt) attempt))
+               union select lost.incident_id {lost}), null) as incidents,
+             coalesce(loss.started_at, failover.started_at, operation.handed_over_at)
+               as started_at,
+             coalesce(loss.ended_at, failover.ended_at, operation.ended_at) as ended_at,
+             coalesce(failover.ended_at, operation.ended_at)
+               > clock_timestamp() - interval '10 s' as lately,
+             coalesce(
+               case when failover.state = 'RUNNING' then failover.started_at
+                    when operation.ended_at is null then operation.handed_over_at end
+                 < clock_timestamp() - interval '30 s', false) as hangs,
+             other.id is not null as busy
+      from {places}
+        left join operation on operation.ordered_by = move.ordered_by
+          and operation.idempotency_key = {key} || member.attempt
+        left join failover on failover.id = operation.id
+        left join failover other on other.cluster_id = cluster.id and other.state = 'RUNNING'
+          and other.id is distinct from operation.id
+        left join lateral (
+          select lost.* {lost} and lost.started_at > coalesce(failover.started_at, move.ordered_at)
+          order by lost.term desc limit 1) loss on true
+      where member.move_id = any (?) order by member.turn
+      """
+          .replace("{places}", PLACES)
+          .replace("{lost}", LOST)
+          .replace("{key}", "'move ' || move.id || ' ' || cluster.id || ' ' ")
+          .replace("{until}", PendingOperationStore.UNTIL)
+          .replace(
+              "{busy}",
+              OperationStore.BUSY.replace(
+                  "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
+
+  /**
+   * An evacuation does not end while a running failover may still promote a node in its regions.
+   */
+  private static final String END =
+      """
+      update region_move move set ended_at = clock_timestamp()
+      where id = ? and ended_at is null and (kind = 'RETURN' or not exists (
+        select from failover join node on node.cluster_id = failover.cluster_id
+        where failover.state = 'RUNNING' and node.region_code = any (move.regions)
+          and node.id = coalesce(failover.new_primary, failover.target,
+                                 case when failover.started_at < move.ordered_at then node.id end)))
+      """;
+
+  private static final String ARRIVED =
+      "update region_move_cluster set arrived = ? where move_id = ? and cluster_id = ?";
+
+  private static final String CAME_HOME =
+      """
+      update region_move_cluster set arrived = true
+      where move_id = ? and cluster_id = any (?) and arrived is null
+      """;
+
+  /**
+   * Adds primaries that arrived during the evacuation, by an earlier switchover or a manual
+   * failover.
+   */
+  private static final String NEWCOMERS =
+      """
+      insert into region_move_cluster (move_id, cluster_id, turn, home)
+      select move.id, cluster.id,
+             (select count(*) from region_move_cluster listed where listed.move_id = move.id)
+               + row_number() over (partition by move.id order by cluster.name),
+             cluster.primary_node
+      from region_move move
+        join node on node.region_code = any (move.regions)
+        join cluster on cluster.primary_node = node.id
+        left join region_move_cluster member
+          on member.move_id = move.id and member.cluster_id = cluster.id
+      where move.kind = 'EVACUATE' and move.ended_at is null
+        and (member.move_id is null or member.arrived)
+      on conflict (move_id, cluster_id) do update
+        set arrived = null, attempt = region_move_cluster.attempt + 1
+      """;
+
+  /** Never retries a failback into a closed region. */
+  private static final String AGAIN =
+      """
+      update region_move_cluster member set attempt = attempt + 1, arrived = null
+      where move_id = ? and cluster_id = ? and attempt = ?
+        and not exists (
+          select from region_move move join node home on home.id = member.home
+            join region_move closing on home.region_code = any (closing.regions)
+          where move.id = member.move_id and move.kind = 'RETURN'
+            and closing.kind = 'EVACUATE' and closing.opened_at is null)
+      """;
+
+  /** Null where all of them are open. */
+  private static final String CLOSED =
+      """
+      select string_agg(region || ' is closed already, by move ' || id, '; ' order by region)
+      from region_move, unnest(regions) region
+      where kind = 'EVACUATE' and opened_at is null and region = any (?)
+      """;
+
+  private static final String INSERT =
+      """
+      insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,
+                               responsible, idempotency_key, request_digest)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      """;
+
+  private static final String ADD =
+      """
+      insert into region_move_cluster (move_id, cluster_id, turn, home)
+      select ?, id, ?, ? from cluster where id = ?
+      on conflict (move_id, cluster_id) do update set turn = excluded.turn
+      """;
+
+  /** Preserves each cluster's result when the opposite move takes over. */
+  private static final String KEEP =
+      """
+      update region_move_cluster kept set arrived = place.there
+      from {places}
+      where (kept.move_id, kept.cluster_id) = (member.move_id, member.cluster_id)
+        and kept.arrived is null
+        and move.kind = ? and move.ended_at is null
+        and case move.kind when 'RETURN' then array[home.region_code] else move.regions end && ?
+      """
+          .replace("{places}", PLACES);
+
+  /** What has not begun is not begun any more. */
+  private static final String REOPEN =
+      """
+      update region_move
+      set opened_at = clock_timestamp(), ended_at = coalesce(ended_at, clock_timestamp())
+      where kind = 'EVACUATE' and opened_at is null and regions && ?
+      """;
+
+  /** Ends failbacks whose regions are all being evacuated again. */
+  private static final String END_RETURNS =
+      """
+      update region_move move set ended_at = clock_timestamp()
+      where kind = 'RETURN' and ended_at is null and not exists (
+        select from region_move_cluster where move_id = move.id and arrived is null)
+      """;
+
+  /** Carries clusters that have not failed back yet into the new evacuation. */
+  private static final String STILL_AWAY =
+      """
+      insert into region_move_cluster (move_id, cluster_id, turn, home)
+      select ?, member.cluster_id, ? + member.turn, member.home
+      from region_move_cluster member
+        join region_move move on move.id = member.move_id
+        join node home on home.id = member.home
+      where move.kind = 'RETURN' and move.ended_at is null and home.region_code = any (?)
+        and not member.arrived
+      order by move.id desc
+      on conflict do nothing
+      """;
+
+  /** Assigns a cluster to its latest failback only, so that an older one cannot move it again. */
+  private static final String TAKE_OVER =
+      """
+      delete from region_move_cluster older using {places}
+      where (older.move_id, older.cluster_id) = (member.move_id, member.cluster_id)
+        and older.arrived is not true and not place.there
+        and move.kind = 'RETURN' and move.ended_at is null and cluster.id = any (?)
+      """
+          .replace("{places}", PLACES);
+
+  private final DataSource database;
+  private final EventStore events;
+
+  public RegionMoveStore(DataSource database, EventStore events) {
+    this.database = database;
+    this.events = events;
+  }
+
+  /** A cluster to be moved, and the node that was its primary in the region. */
+  record Home(ClusterId cluster, NodeId node) {}
+
+  /**
+   * A move to be recorded.
+   *
+   * @param digest tells whether a key was used for another request
+   */
+  record Entry(
+      UUID id,
+      Kind kind,
+      boolean drill,
+      String place,
+      List<String> regions,
+      String reason,
+      Actor by,
+      Set<String> responsible,
+      @Nullable String key,
+      String digest,
+      List<Home> homes) {}
+
+  /**
+   * The execution state of one cluster.
+   *
+   * @param atHome whether its primary is in the original region
+   * @param lately whether its operation has just ended
+   * @param hangs whether its switchover is overdue
+   * @param busy whether an unrelated failover is running
+   */
+  record Row(
+      Home home,
+      int attempt,
+      boolean atHome,
+      boolean lately,
+      boolean hangs,
+      boolean busy,
+      Member member) {
+    /** One that hangs does not keep the others from having their turn. */
+    boolean moves() {
+      return member.state() == State.MOVING && !hangs;
+    }
+  }
+
+  /** A move with its clusters. */
+  record Stored(RegionMove move, Set<String> responsible, List<Row> rows) {
+    long count(State state) {
+      return rows.stream().filter(row -> row.member().state() == state).count();
+    }
+
+    /** Returns the idempotency key of the cluster's switchover. */
+    String key(Row row) {
+      return "move " + move.id() + " " + row.home().cluster() + " " + row.attempt();
+    }
+  }
+
+  /** Stores a move and its event atomically. Returns the existing id for a repeated request. */
+  UUID record(Entry entry, DomainEvent told) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          UUID recorded = record(connection, entry);
+          if (recorded.equals(entry.id())) {
+            events.append(connection, List.of(told));
+          }
+          return recorded;
+        });
+  }
+
+  /**
+   * What was recorded under that key; null when nothing was.
+   *
+   * @throws InventoryConflictException when it was another request
+   */
+  @Nullable UUID recorded(Actor by, String key, String digest) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return ControlSql.findByIdempotencyKey(connection, TABLE, new IdempotentRequest(by, key, digest));
+    }
+  }
+
+  private static UUID record(Connection connection, Entry entry) throws SQLException {
+    Sql.call(connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text");
+    IdempotentRequest idempotentRequest = new IdempotentRequest(entry.by(), entry.key(), entry.digest());
+    UUID before = ControlSql.findByIdempotencyKey(connection, TABLE, idempotentRequest);
+    if (before != null) {
+      return before;
+    }
+    String[] regions = entry.regions().toArray(String[]::new);
+    if (entry.kind() == Kind.EVACUATE) {
+      requireOpen(connection, entry.regions());
+    }
+    boolean back = entry.kind() == Kind.RETURN;
+    Array places = connection.createArrayOf("text", regions);
+    Sql.update(connection, KEEP, (back ? Kind.EVACUATE : Kind.RETURN).name(), places);
+    if (back) {
+      Sql.update(connection, REOPEN, places);
+      Object[] clusters = entry.homes().stream().map(home -> home.cluster().value()).toArray();
+      Sql.update(connection, TAKE_OVER, connection.createArrayOf("uuid", clusters));
+    }
+    Sql.update(
+        connection,
+        INSERT,
+        entry.id(),
+        entry.kind().name(),
+        entry.drill(),
+        entry.place(),
+        connection.createArrayOf("text", regions),
+        entry.reason(),
+        entry.by().kind(),
+        entry.by().name(),
+        connection.createArrayOf("text", entry.responsible().toArray()),
+        entry.key(),
+        entry.digest());
+    if (!back) {
+      Sql.update(connection, STILL_AWAY, entry.id(), entry.homes().size(), places);
+      Sql.update(connection, END_RETURNS);
+    }
+    int turn = 0;
+    for (Home home : entry.homes()) {
+      Sql.update(connection, ADD, entry.id(), ++turn, home.node().value(), home.cluster().value());
+    }
+    return entry.id();
+  }
+
+  /**
+   * @throws InventoryConflictException when one of these regions is closed; says which, and by what
+   */
+  void requireOpen(List<String> regions) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      requireOpen(connection, regions);
+    }
+  }
+
+  private static void requireOpen(Connection connection, List<String> regions) throws SQLException {
+    String closed =
+        Sql.first(
+            connection,
+            CLOSED,
+            row -> row.getString(1),
+            connection.createArrayOf("text", regions.toArray()));
+    if (closed != null) {
+      throw new InventoryConflictException(
+          "", closed + ". Retry that move, or fail the region back.");
+    }
+  }
+
+  /**
+   * Ends a move, and stores its results and events atomically.
+   *
+   * @return false if it had already ended, or a primary may still arrive in an evacuated region
+   */
+  boolean end(Stored move, List<DomainEvent> told) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          if (Sql.update(connection, END, move.move().id()) == 0) {
+            return false;
+          }
+          for (Row row : move.rows()) {
+            boolean arrived = row.member().state() == State.MOVED;
+            Sql.update(
+                connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
+          }
+          if (!told.isEmpty()) {
+            events.append(connection, told);
+          }
+          return true;
+        });
+  }
+
+  /** Adds newly arrived primaries to the running evacuations. */
+  void addArrivedPrimaries() throws SQLException {
+    Sql.update(database, NEWCOMERS);
+  }
+
+  /** Marks clusters as failed back, so that this move ignores their later changes. */
+  void keepArrived(Stored move) throws SQLException {
+    Object[] home =
+        move.rows().stream()
+            .filter(row -> row.member().state() == State.MOVED)
+            .map(row -> row.home().cluster().value())
+            .toArray();
+    try (Connection connection = database.getConnection()) {
+      Sql.update(connection, CAME_HOME, move.move().id(), connection.createArrayOf("uuid", home));
+    }
+  }
+
+  /**
+   * Starts another attempt for a cluster, idempotently.
+   *
+   * @return false if one has already started, or the destination is closed
+   */
+  boolean retry(Stored move, Row row) throws SQLException {
+    return Sql.update(
+            database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
+        > 0;
+  }
+
+  /** Updates a move and stores the event atomically. Returns whether a row changed. */
+  boolean change(DomainEvent told, String sql, Object... parameters) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          boolean changed = Sql.update(connection, sql, parameters) > 0;
+          if (changed) {
+            events.append(connection, List.of(told));
+          }
+          return changed;
+        });
+  }
+
+  /** The codes of all regions into which nothing is to be promoted. */
+  Set<String> closed() throws SQLException {
+    String sql =
+        "select distinct unnest(regions) from region_move where kind = 'EVACUATE' and opened_at is null";
+    return new HashSet<>(Sql.list(database, sql, row -> row.getString(1)));
+  }
+
+  /**
+   * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN}, {@link #LATEST} or {@link #CLOSING}
+   */
+  List<Stored> read(String which, Object... parameters) throws SQLException {
+    List<Stored> read = new ArrayList<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement(
+                MOVES + which, ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_READ_ONLY)) {
+      Sql.bind(statement, parameters);
+      try (ResultSet row = statement.executeQuery()) {
+        List<UUID> ids = new ArrayList<>();
+        while (row.next()) {
+          ids.add(row.getObject("id", UUID.class));
+        }
+        Map<UUID, List<Row>> rows = ids.isEmpty() ? Map.of() : rows(connection, ids);
+        row.beforeFirst();
+        while (row.next()) {
+          read.add(stored(row, rows));
+        }
+      }
+    }
+    return read;
+  }
+
+  private static Stored stored(ResultSet row, Map<UUID, List<Row>> all) throws SQLException {
+    UUID id = row.getObject("id", UUID.class);
+    Kind kind = Kind.valueOf(row.getString("kind"));
+    List<Row> rows = all.getOrDefault(id, List.of());
+    List<Member> members = rows.stream().map(Row::member).toList();
+    boolean held = row.getBoolean("held");
+    Instant endedAt = Sql.instantOrNull(row, "ended_at");
+    RegionMove move =
+        new RegionMove(
+            id,
+            kind,
+            row.getBoolean("drill"),
+            row.getString("place"),
+            texts(row, "regions"),
+            row.getString("reason"),
+            new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
+            Sql.instant(row, "ordered_at"),
+            Progress.of(endedAt != null, held, members),
+            held,
+            kind == Kind.EVACUATE && row.getObject("opened_at") == null,
+            endedAt,
+            members);
+    return new Stored(move, Set.copyOf(texts(row, "responsible")), rows);
+  }
+
+  private static Map<UUID, List<Row>> rows(Connection connection, List<UUID> moves)
+      throws SQLException {
+    Map<UUID, List<Row>> rows = new HashMap<>();
+    Sql.each(
+        connection,
+        MEMBERS,
+        row ->
+            rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
+                .add(row(row)),
+        connection.createArrayOf("uuid", moves.toArray()));
+    return rows;
+  }
+
+  private static Row row(ResultSet row) throws SQLException {
+    return new Row(
+        new Home(
+            new ClusterId(row.getObject("id", UUID.class)),
+            new NodeId(row.getObject("home", UUID.class))),
+        row.getInt("attempt"),
+        row.getBoolean("at_home"),
+        row.getBoolean("lately"),
+        row.getBoolean("hangs"),
+        row.getBoolean("busy"),
+        member(row));
+  }
+
+  private static Member member(ResultSet row) throws SQLException {
+    Boolean arrived = row.getObject("arrived", Boolean.class);
+    State now = state(row.getString("state"), row.getBoolean("there"));
+    return new Member(
+        row.getString("name"),
+        arrived == null ? now : arrived ? State.MOVED : State.LEFT,
+        row.getString("home_name"),
+        row.getString("primary_name"),
+        row.getObject("operation", UUID.class),
+        row.getObject("incident_id", UUID.class),
+        List.of((UUID[]) row.getArray("incidents").getArray()),
+        Sql.instantOrNull(row, "started_at"),
+        Sql.instantOrNull(row, "ended_at"),
+        row.getString("said"),
+        row.getBoolean("replaced"));
+  }
+
+  /**
+   * However it came there: a primary that was lost on the way was replaced all the same.
+   *
+   * @param ordered what became of the order; null before there was one, WAITING while it may be
+   *     taken elsewhere by another one
+   */
+  private static State state(@Nullable String ordered, boolean there) {
+    return switch (ordered) {
+      case "RUNNING" -> State.MOVING;
+      case "WAITING" -> State.WAITING;
+      case null -> there ? State.MOVED : State.WAITING;
+      default -> there ? State.MOVED : State.LEFT;
+    };
+  }
+
+  private static List<String> texts(ResultSet row, String column) throws SQLException {
+    return List.of((String[]) row.getArray(column).getArray());
+  }
+}

@@ -1,0 +1,129 @@
+package org.failoverdashboard.failover.internal.observers;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes this instance's heartbeat to the control database and discovers the other instances there.
+ *
+ * <p>Invariant: ages use the database's clock up to the read, and the local monotonic clock after
+ * it.
+ */
+public final class InstanceHeartbeat implements InstanceRegistry {
+  /** How long an instance without a heartbeat stays listed. */
+  private static final Duration SHOWN = Duration.ofMinutes(10);
+
+  /** How long an instance in a failed region is excluded from voting. */
+  private static final Duration REMEMBERED = Duration.ofDays(3);
+
+  /** How long the previous run of a restarted instance is kept. */
+  private static final Duration REPLACED = Duration.ofSeconds(10);
+
+  private static final String SAY =
+      """
+      with forgotten as (
+        delete from observer
+        where seen_at < clock_timestamp() - ? * interval '1 ms'
+           or name = ? and run <> ? and seen_at < clock_timestamp() - ? * interval '1 ms')
+      insert into observer (run, name, region) values (?, ?, ?)
+      on conflict (run) do update set seen_at = clock_timestamp()
+      """;
+
+  /** A lease holder has the form instance/run. */
+  private static final String READ =
+      """
+      select observer.run, observer.name, observer.started_at,
+             (extract(epoch from clock_timestamp() - observer.seen_at) * 1000)::bigint,
+             exists (
+               select from lease
+               where lease.name = ? and lease.expires_at > clock_timestamp()
+                 and regexp_replace(lease.holder, '/[^/]*$', '') = observer.name),
+             observer.region
+        from observer order by observer.name, observer.started_at
+      """;
+
+  private record Reading(List<RunningInstance> observers, long atNanos) {}
+
+  private final DataSource database;
+  private final UUID run;
+  private final String name;
+  private final @Nullable String region;
+  private final Time time;
+  private volatile Reading last;
+
+  /**
+   * @param region this instance's region code; null if not configured
+   */
+  public InstanceHeartbeat(DataSource database, UUID run, String name, @Nullable String region, Time time) {
+    this.database = database;
+    this.run = run;
+    this.name = name;
+    this.region = region;
+    this.time = time;
+    this.last = new Reading(List.of(), time.nanoTime());
+  }
+
+  @Override
+  public List<RunningInstance> all() {
+    Reading read = last;
+    Duration since = Duration.ofNanos(time.nanoTime() - read.atNanos());
+    boolean current = since.compareTo(LeaderLease.TTL) < 0;
+    return read.observers().stream()
+        .map(it ->
+            new RunningInstance(
+                it.name(),
+                it.run(),
+                it.here(),
+                it.startedAt(),
+                it.age().plus(since),
+                it.leads() && current,
+                it.region()))
+        .filter(it -> it.age().compareTo(SHOWN) < 0)
+        .toList();
+  }
+
+  /** Writes the heartbeat and reads all instances. */
+  void renew() throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      Sql.update(
+          connection,
+          SAY,
+          REMEMBERED.toMillis(),
+          name,
+          run,
+          REPLACED.toMillis(),
+          run,
+          name,
+          region);
+      long asked = time.nanoTime();
+      last =
+          new Reading(List.copyOf(Sql.list(connection, READ, this::observer, LeaderLease.NAME)), asked);
+    }
+  }
+
+  /** Deregisters this instance at shutdown. */
+  void deregister() throws SQLException {
+    Sql.update(database, "delete from observer where run = ?", run);
+  }
+
+  private RunningInstance observer(ResultSet row) throws SQLException {
+    return new RunningInstance(
+        row.getString(2),
+        row.getObject(1, UUID.class),
+        run.equals(row.getObject(1, UUID.class)),
+        Sql.instant(row, "started_at"),
+        Duration.ofMillis(row.getLong(4)),
+        row.getBoolean(5),
+        row.getString(6));
+  }
+}

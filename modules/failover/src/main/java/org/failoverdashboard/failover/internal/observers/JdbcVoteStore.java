@@ -1,0 +1,131 @@
+package org.failoverdashboard.failover.internal.observers;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.fleet.Voters;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+
+/** Stores the instances' votes on a primary's health in the control database. */
+public final class JdbcVoteStore implements Voters {
+  /** A vote older than this, by the database's clock, no longer counts. */
+  private static final Duration FRESH = Duration.ofSeconds(2);
+
+  private static final String CAST_AND_READ =
+      """
+      with cast_now as (
+        insert into vote (cluster_id, observer, about, diagnosis) values (?, ?, ?, ?)
+        on conflict (cluster_id, observer, about)
+          do update set diagnosis = excluded.diagnosis, cast_at = clock_timestamp()
+        returning observer, diagnosis)
+      select observer, diagnosis from cast_now
+      union all
+      select observer, diagnosis from vote
+      where cluster_id = ? and observer <> ? and about = ?
+        and cast_at > clock_timestamp() - ? * interval '1 ms'
+      """;
+
+  private static final String SUSPECTED =
+      """
+      select distinct cluster_id from vote
+      where observer <> ? and cast_at > clock_timestamp() - ? * interval '1 ms'
+        and diagnosis in (%s)
+      """
+          .formatted(
+              Arrays.stream(Diagnosis.Kind.values())
+                  .filter(Diagnosis.Kind::primaryLost)
+                  .map(kind -> "'" + kind + "'")
+                  .collect(Collectors.joining(", ")));
+
+  /** Instances write a heartbeat every second. */
+  private static final String OBSERVERS =
+      """
+      select name, region, seen_at < clock_timestamp() - interval '3 s' from observer
+      """;
+
+  private final DataSource database;
+  private final String observer;
+
+  public JdbcVoteStore(DataSource database, String observer) {
+    this.database = database;
+    this.observer = observer;
+  }
+
+  @Override
+  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
+      throws FailoverLogException {
+    UUID id = cluster.value();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(CAST_AND_READ)) {
+      statement.setObject(1, id);
+      statement.setString(2, observer);
+      statement.setObject(3, about.value());
+      statement.setString(4, diagnosis.kind().name());
+      statement.setObject(5, id);
+      statement.setString(6, observer);
+      statement.setObject(7, about.value());
+      statement.setLong(8, FRESH.toMillis());
+      List<InstanceVote> votes = new ArrayList<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          votes.add(new InstanceVote(row.getString(1), Diagnosis.Kind.valueOf(row.getString(2))));
+        }
+      }
+      return votes;
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  @Override
+  public Set<ClusterId> suspected() throws FailoverLogException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(SUSPECTED)) {
+      statement.setString(1, observer);
+      statement.setLong(2, FRESH.toMillis());
+      Set<ClusterId> clusters = new HashSet<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          clusters.add(new ClusterId(row.getObject(1, UUID.class)));
+        }
+      }
+      return clusters;
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  /** Returns all registered instances, including unresponsive ones. */
+  public List<SnapshotFactory.KnownInstance> observers() throws SQLException {
+    List<SnapshotFactory.KnownInstance> observers = new ArrayList<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(OBSERVERS);
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        observers.add(
+            new SnapshotFactory.KnownInstance(row.getString(1), row.getString(2), row.getBoolean(3)));
+      }
+    }
+    return observers;
+  }
+
+  private static FailoverLogException unavailable(SQLException failure) {
+    String message = String.valueOf(failure.getMessage());
+    return new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, message, failure);
+  }
+}

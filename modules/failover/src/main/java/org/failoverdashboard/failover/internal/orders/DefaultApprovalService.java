@@ -1,0 +1,168 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.unchecked;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.domain.ApprovalRule;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.internal.orders.ApprovalStore.Asked;
+import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates and stores a second user's approval or denial of an operation.
+ *
+ * <p>Invariant: users cannot approve their own request, or a greater loss than they were shown.
+ */
+public final class DefaultApprovalService implements ApprovalService {
+  private final OperationService operationService;
+  private final OperationReader reader;
+  private final ApprovalStore store;
+  private final EventEmitter emitter;
+  private final Runnable wake;
+
+  /**
+   * @param wake dispatches pending operations if this instance is the leader
+   */
+  public DefaultApprovalService(
+      OperationService operationService,
+      OperationReader reader,
+      ApprovalStore store,
+      EventEmitter emitter,
+      Runnable wake) {
+    this.operationService = operationService;
+    this.reader = reader;
+    this.store = store;
+    this.emitter = emitter;
+    this.wake = wake;
+  }
+
+  @Override
+  public List<Operation> waiting() {
+    return unchecked(reader::awaitingApproval);
+  }
+
+  @Override
+  public Assessment assess(UUID id, String who) {
+    Operation operation = operation(id);
+    return assess(operation, asked(id), who);
+  }
+
+  private Assessment assess(Operation operation, Asked asked, String who) {
+    Decision decision = decideAgain(operation);
+    Long now = Risk.of(decision).bytes();
+    Operation.Approval approval = operation.approval();
+    Long told = approval == null ? null : approval.bytesAtRisk();
+    return new Assessment(
+        operation, decision, now, isMore(now, told), asked.responsible().contains(who));
+  }
+
+  /** An unknown loss counts as greater than any known loss. */
+  private static boolean isMore(@Nullable Long now, @Nullable Long told) {
+    return told != null && (now == null || now > told);
+  }
+
+  private Decision decideAgain(Operation operation) {
+    OperationService.Request request =
+        new OperationService.Request(
+            operation.cluster(),
+            operation.kind(),
+            operation.target(),
+            operation.lifts(),
+            operation.reason());
+    return operationService.dryRun(request, operation.orderedBy());
+  }
+
+  @Override
+  public void approve(UUID id, Actor person, @Nullable Long seenBytes, @Nullable String given) {
+    String reason = ReasonValidator.required(given);
+    Operation operation = operation(id);
+    Asked asked = asked(id);
+    Assessment now = assess(operation, asked, person.name());
+    if (now.yours()) {
+      throw new InventoryConflictException(
+          "", "You are responsible for this request, so another user must approve it.");
+    }
+    Risk risk = Risk.of(now.decision());
+    if (isMore(risk.bytes(), seenBytes)) {
+      throw new InventoryConflictException(
+          "bytes_at_risk",
+          "The possible data loss has grown since you reviewed it: "
+              + risk.sentence()
+              + ". Review the request again.");
+    }
+    DomainEvent told =
+        emitter.event(
+            operation.cluster(),
+            "operation.approved",
+            person,
+            reason,
+            Map.of(
+                "operation", id.toString(),
+                "bytes_at_risk", risk.bytes() == null ? "unknown" : risk.bytes(),
+                "loss", risk.sentence()));
+    unchecked(() -> {
+      store.approve(id, asked.cluster(), person.name(), reason, risk, told);
+      return id;
+    });
+    emitter.publish(told);
+    wake.run();
+  }
+
+  @Override
+  public void deny(UUID id, Actor by, @Nullable String given) {
+    String reason = ReasonValidator.required(given);
+    Operation operation = operation(id);
+    asked(id);
+    DomainEvent told =
+        emitter.event(
+            operation.cluster(),
+            "operation.denied",
+            by,
+            reason,
+            Map.of("operation", id.toString()));
+    unchecked(() -> {
+      store.deny(id, by.name(), reason, told);
+      return id;
+    });
+    emitter.publish(told);
+  }
+
+  /** Expires overdue requests. Called every second. */
+  public void expire() throws SQLException {
+    store.expire(this::expired).forEach(emitter::publish);
+  }
+
+  private DomainEvent expired(ApprovalStore.Expired expired) {
+    return emitter.event(
+        expired.cluster(),
+        "operation.expired",
+        Actor.rule(ApprovalRule.RULE),
+        "the request was not approved in time; nothing was changed",
+        Map.of("operation", expired.id().toString()));
+  }
+
+  private Operation operation(UUID id) {
+    return unchecked(() -> reader.operation(id)).orElseThrow(() -> unknown(id));
+  }
+
+  private Asked asked(UUID id) {
+    return unchecked(() -> store.asked(id)).orElseThrow(() -> unknown(id));
+  }
+
+  private static NotInInventoryException unknown(UUID id) {
+    return new NotInInventoryException("No operation " + id + " awaits approval.");
+  }
+}

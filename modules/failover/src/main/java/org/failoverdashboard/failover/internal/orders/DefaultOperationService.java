@@ -1,0 +1,257 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
+
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.domain.ApprovalRule;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
+import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Validates and stores requested operations, and reads their results. */
+public final class DefaultOperationService implements OperationService {
+  /** After every id there will ever be. */
+  private static final UUID NEWEST = new UUID(-1, -1);
+
+  private final Inventory inventory;
+  private final OperationValidator check;
+  private final Preview preview;
+  private final OperationStore store;
+  private final OperationReader reader;
+  private final EventEmitter emitter;
+  private final IdGenerator idGenerator;
+  private final Runnable wake;
+
+  /** Computes a decision as a dry run. */
+  @FunctionalInterface
+  public interface Preview {
+    Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
+  }
+
+  /**
+   * @param wake dispatches pending operations if this instance is the leader
+   */
+  public DefaultOperationService(
+      Inventory inventory,
+      OperationValidator check,
+      Preview preview,
+      OperationStore store,
+      OperationReader reader,
+      EventEmitter emitter,
+      IdGenerator idGenerator,
+      Runnable wake) {
+    this.inventory = inventory;
+    this.check = check;
+    this.preview = preview;
+    this.store = store;
+    this.reader = reader;
+    this.emitter = emitter;
+    this.idGenerator = idGenerator;
+    this.wake = wake;
+  }
+
+  @Override
+  public Decision dryRun(Request request, Actor by) {
+    Cluster cluster = cluster(request);
+    Checked checked = check(request, cluster);
+    return preview.decide(cluster, request, checked, by);
+  }
+
+  /** Looks up the key first, because a repeated request may no longer be valid. */
+  @Override
+  public UUID submit(
+      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
+    return submit(request, by, responsible, idempotencyKey, connection -> {});
+  }
+
+  /**
+   * @param beside runs in the same transaction; an exception rolls back both
+   */
+  UUID submit(
+      Request request,
+      Actor by,
+      Set<String> responsible,
+      @Nullable String idempotencyKey,
+      OperationStore.Beside beside) {
+    String digest = digest(request);
+    UUID before = before(request, by, idempotencyKey, digest);
+    if (before != null) {
+      return before;
+    }
+    Cluster cluster = cluster(request);
+    Checked checked = check(request, cluster);
+    UUID id = idGenerator.next();
+    Risk risk = risk(request, cluster, checked, by);
+    List<DomainEvent> told = events(id, request, cluster, checked, by, risk);
+    UUID recorded =
+        record(
+            new OperationStore.Entry(
+                id,
+                cluster,
+                request.kind(),
+                checked.target().map(Node::id).orElse(null),
+                Optional.ofNullable(checked.successor()).map(Cluster::id).orElse(null),
+                request.lifts(),
+                checked.reason(),
+                by,
+                idempotencyKey,
+                digest,
+                responsible,
+                risk),
+            told,
+            beside);
+    if (recorded.equals(id)) {
+      told.forEach(emitter::publish);
+    }
+    wake.run();
+    return recorded;
+  }
+
+  /** The target of a switchover may be another cluster, where Patroni can change their roles. */
+  private Checked check(Request request, Cluster cluster) {
+    Cluster successor =
+        Optional.ofNullable(request.target())
+            .filter(_ -> request.kind() == Operation.Kind.SWITCHOVER)
+            .filter(name -> cluster.node(name).isEmpty())
+            .flatMap(inventory::cluster)
+            .filter(other -> !other.id().equals(cluster.id()))
+            .filter(_ -> inventory.patroni(cluster.id()).isPresent())
+            .orElse(null);
+    if (successor == null) {
+      return check.check(request, cluster);
+    }
+    Request within =
+        new Request(request.cluster(), request.kind(), null, request.lifts(), request.reason());
+    return new Checked(Optional.empty(), successor, check.check(within, cluster).reason());
+  }
+
+  /** Returns the risk that a second user must approve; null if no approval is required. */
+  private @Nullable Risk risk(Request request, Cluster cluster, Checked checked, Actor by) {
+    if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
+      return null;
+    }
+    Decision decision = preview.decide(cluster, request, checked, by);
+    return ApprovalRule.needed(cluster.policy(), decision) ? Risk.of(decision) : null;
+  }
+
+  private @Nullable UUID before(Request request, Actor by, @Nullable String key, String digest) {
+    try {
+      return key == null ? null : store.recorded(by, key, digest);
+    } catch (SQLException failure) {
+      throw notTaken(request.kind(), failure);
+    }
+  }
+
+  @Override
+  public Optional<Operation> operation(UUID id) {
+    try {
+      return reader.operation(id);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  @Override
+  public List<Operation> page(@Nullable UUID before, int limit) {
+    try {
+      return reader.before(before == null ? NEWEST : before, limit);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  @Override
+  public List<Operation> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
+    try {
+      return reader.ofBefore(clusters, before == null ? NEWEST : before, limit);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  private Cluster cluster(Request request) {
+    return inventory
+        .cluster(request.cluster())
+        .orElseThrow(
+            () -> new NotInInventoryException("There is no cluster " + request.cluster() + "."));
+  }
+
+  private UUID record(
+      OperationStore.Entry entry, List<DomainEvent> told, OperationStore.Beside beside) {
+    try {
+      return store.record(entry, told, beside);
+    } catch (SQLException failure) {
+      throw notTaken(entry.kind(), failure);
+    }
+  }
+
+  /** A failover is urgent, so its error explains the manual procedure. */
+  private static ControlDatabaseException notTaken(Operation.Kind kind, SQLException failure) {
+    if (kind != Operation.Kind.FAILOVER) {
+      return unavailable(failure);
+    }
+    return new ControlDatabaseException(
+        "The control database is unavailable, so no failover can start. If you cannot"
+            + " wait, make sure that the former primary is stopped, then promote a standby"
+            + " manually with pg_promote() or, under Patroni, patronictl failover. Load"
+            + " balancers are routed to the new primary, and the change is recorded later.",
+        failure);
+  }
+
+  private List<DomainEvent> events(
+      UUID id, Request request, Cluster cluster, Checked checked, Actor by, @Nullable Risk risk) {
+    DomainEvent ordered =
+        emitter.event(
+            id,
+            cluster.name(),
+            "operation.ordered",
+            by,
+            checked.reason(),
+            Map.of(
+                "operation", id.toString(),
+                "kind", request.kind().name(),
+                "target", request.target() == null ? "" : request.target(),
+                "lifts", request.lifts()));
+    if (risk == null) {
+      return List.of(ordered);
+    }
+    DomainEvent asks =
+        emitter.event(
+            cluster.name(),
+            "operation.awaits_approval",
+            Actor.rule(ApprovalRule.RULE),
+            "the policy requires a second user's approval: " + risk.sentence(),
+            Map.of("operation", id.toString(), "loss", risk.sentence()));
+    return List.of(ordered, asks);
+  }
+
+  private static String digest(Request request) {
+    List<String> parts =
+        List.of(
+            request.kind().name(),
+            request.cluster(),
+            String.valueOf(request.target()),
+            request.lifts().stream().sorted().toList().toString(),
+            String.valueOf(request.reason()));
+    return HexFormat.of().formatHex(Sha256.of(parts.toString()));
+  }
+}

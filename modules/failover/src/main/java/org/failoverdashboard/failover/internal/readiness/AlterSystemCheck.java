@@ -1,0 +1,140 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
+import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is
+ * replaced by a rename, so it must be writable and not a separate mount (PostgreSQL's guc.c, {@code
+ * AlterSystemSetConfigFile}). The test rewrites one setting unchanged and reloads nothing.
+ */
+final class AlterSystemCheck {
+  private static final Logger LOG = System.getLogger(AlterSystemCheck.class.getName());
+  private static final Duration ANSWER = Duration.ofSeconds(3);
+
+  /**
+   * Builds the test statement for a setting that only a failover changes. Empty while an earlier
+   * test is running: on a hung disk, retries would use up all connections.
+   */
+  private static final String AS_IT_STANDS =
+      """
+      select case when exists (select from pg_stat_activity where pid <> pg_backend_pid()
+          and application_name = 'failover-dashboard' and state = 'active'
+          and query ilike '%alter system%')
+        or exists (select from pg_file_settings where {unread}) then '' else coalesce(
+        (select format('alter system set primary_slot_name = %L', setting) from pg_file_settings
+         where name = 'primary_slot_name' and sourcefile like '%/postgresql.auto.conf'
+         order by seqno desc limit 1),
+        'alter system reset primary_slot_name') end
+      """
+          .replace("{unread}", FileSettingsSql.PARSE_ERROR);
+
+  /** One timeout may be a busy host. A statement that still runs at the next test is hung. */
+  private static final String HUNG =
+      """
+      select exists (select from pg_stat_activity
+        where application_name = 'failover-dashboard' and state = 'active'
+          and query ilike 'alter system%' and query_start < now() - interval '2 seconds')
+      """;
+
+  /**
+   * @param run of the server that was tried: files may be mounted otherwise after a restart
+   */
+  private record Tried(String run, List<Fact> found, long nanos) {}
+
+  private final NodeConnections connections;
+  private final Time time;
+  private final Map<NodeId, Tried> tried = new ConcurrentHashMap<>();
+
+  AlterSystemCheck(NodeConnections connections, Time time) {
+    this.connections = connections;
+    this.time = time;
+  }
+
+  /** What the last trial there found. */
+  List<Fact> of(Node node) {
+    Tried last = tried.get(node.id());
+    return last == null ? List.of() : last.found();
+  }
+
+  /**
+   * Runs the test unless the last result is younger than {@code maxAge}. Returns whether the result
+   * changed.
+   */
+  boolean runIfDue(ServerInspection server, Duration maxAge) {
+    Node node = server.node();
+    List<Fact> before = of(node);
+    if (!isDue(server, maxAge)) {
+      return false;
+    }
+    try {
+      List<Fact> found = connections.withNewConnection(node, ANSWER, AlterSystemCheck::tried);
+      tried.put(node.id(), new Tried(run(server), found, time.nanoTime()));
+      return !found.equals(before);
+    } catch (SQLException notNow) {
+      LOG.log(Level.DEBUG, "ALTER SYSTEM on {0}: {1}", node.name(), notNow.getMessage());
+      return false;
+    }
+  }
+
+  private boolean isDue(ServerInspection server, Duration maxAge) {
+    boolean allowed =
+        ReadinessQueries.given(server.rights(), PrivilegeQueries.SETTINGS_FILES)
+            && ReadinessQueries.given(server.rights(), PrivilegeQueries.SLOT_NAME);
+    Tried last = tried.get(server.node().id());
+    if (!allowed || last == null) {
+      return allowed;
+    }
+    return !last.run().equals(run(server)) || time.nanoTime() - last.nanos() > maxAge.toNanos();
+  }
+
+  private static String run(ServerInspection server) {
+    return server.all(Kind.DATABASE).map(Fact::value).findFirst().orElse("");
+  }
+
+  private static List<Fact> tried(Connection connection) throws SQLException {
+    String statement = text(connection, AS_IT_STANDS);
+    if (statement.isEmpty()) {
+      if (text(connection, HUNG).equals("t")) {
+        return List.of(
+            new Fact(Kind.UNWRITTEN_SETTING, "the statement hangs; check the disk", "", ""));
+      }
+      throw new SQLException(
+          "the configuration files cannot be read, or an earlier ALTER SYSTEM is still running");
+    }
+    try {
+      execute(connection, statement);
+      return List.of();
+    } catch (SQLException failure) {
+      if (isInterrupted(failure)) {
+        throw failure;
+      }
+      String words = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+      return List.of(new Fact(Kind.UNWRITTEN_SETTING, words, "", ""));
+    }
+  }
+
+  /** Connection exceptions and operator interventions: these say nothing about the file. */
+  static boolean isInterrupted(SQLException failure) {
+    String state = String.valueOf(failure.getSQLState());
+    return state.startsWith("08") || state.startsWith("57");
+  }
+}

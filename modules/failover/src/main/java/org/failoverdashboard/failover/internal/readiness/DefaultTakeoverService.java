@@ -1,0 +1,46 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.core.readiness.OwnershipResolver;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.TakeoverService;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes over a cluster from another installation. The takeover is stored first, so that it works
+ * without a writable server; the leader instance then writes the marker.
+ */
+public record DefaultTakeoverService(ReadinessMonitor readiness, OwnershipStore titles, EventEmitter emitter)
+    implements TakeoverService {
+  @Override
+  public Duration takeOver(Cluster cluster, Actor by, @Nullable String reason) {
+    String why = ReasonValidator.required(reason);
+    Optional<Integer> number = readiness.ownership(cluster.id()).flatMap(OwnershipResolver::nextTakeoverNumber);
+    if (number.isEmpty()) {
+      throw new InventoryConflictException(
+          "",
+          "Cluster %s is not managed by another installation, so there is nothing to take over. See GET /api/v1/clusters/%s/readiness for other blockers."
+              .formatted(cluster.name(), cluster.name()));
+    }
+    DomainEvent told =
+        emitter.event(cluster.name(), "cluster.taken_over", by, why, Map.of("taken", number.get()));
+    try {
+      titles.recordTakeover(cluster.id(), number.get(), told);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+    readiness.invalidate(cluster.id());
+    emitter.publish(told);
+    return OwnershipStore.FRESH;
+  }
+}

@@ -1,0 +1,149 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.readiness.OwnershipMarker;
+import org.failoverdashboard.core.readiness.OwnershipResolver;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.servers.NodeSql;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * Writes the ownership marker, with the installation and the term, on each primary.
+ *
+ * <p>The marker is the role's own {@code application_name} setting in {@code template0}. Setting it
+ * needs no privilege (PostgreSQL manual, ALTER ROLE) and affects no session, because that database
+ * allows no connections. Every role can read it, and it survives replication, base backups and
+ * rewinds.
+ */
+public final class OwnershipMarkerWriter {
+  private static final Logger LOG = System.getLogger(OwnershipMarkerWriter.class.getName());
+  private static final Duration ANSWER = Duration.ofSeconds(2);
+
+  /** Selects all markers. */
+  static final String ALL =
+      """
+      select substr(setting, 1 + length('application_name=')) as hold
+      from pg_db_role_setting, unnest(setconfig) setting
+      where setting like 'application_name=%s%%'\
+      """
+          .formatted(OwnershipMarker.MARK);
+
+  /** Serializes writers across roles. */
+  private static final String ALONE =
+      "select pg_advisory_xact_lock(hashtext('failover-dashboard'))";
+
+  private static final String UNCHANGED =
+      """
+      select not %s and not pg_is_in_recovery()
+        and coalesce((select string_agg(hold, '\n' order by hold collate "C") from (%s) holds), '') = '%s'
+      """;
+
+  private final NodeConnections connections;
+  private final JdbcFailoverRepository ledger;
+  private final Leadership leadership;
+  private final String observer;
+
+  public OwnershipMarkerWriter(
+      NodeConnections connections, JdbcFailoverRepository ledger, Leadership leadership, String observer) {
+    this.connections = connections;
+    this.ledger = ledger;
+    this.leadership = leadership;
+    this.observer = observer;
+  }
+
+  /**
+   * Reconciles the markers on the servers with the control database. Idempotent.
+   *
+   * @param acts the latest inspection
+   * @return false if a marker was written and the servers must be inspected again
+   */
+  public boolean reconcile(ClusterObserved seen, OwnershipResolver acts) {
+    Cluster cluster = seen.observations().cluster();
+    if (!leadership.leading()) {
+      return true;
+    }
+    // Also for paused clusters, as all are after a restore: routing depends on it.
+    remember(
+        acts.publishedLater(cluster)
+            .map(server -> cluster.withTerm(acts.termOn(server, cluster), server.node().id()))
+            .orElse(cluster));
+    if (cluster.paused()) {
+      return true;
+    }
+    Optional<OwnershipMarker> missing = acts.markerToWrite(cluster, observer);
+    Optional<Node> primary =
+        seen.observations()
+            .primary()
+            .filter(NodeObservations::acceptsWrites)
+            .map(NodeObservations::node)
+            .filter(node -> !node.maintenance());
+    return missing.isEmpty()
+        || primary.isEmpty()
+        || !wrote(primary.get(), acts.markersOn(primary.get()), missing.get());
+  }
+
+  /** The control database may have lost a term that this observer, or a server, still knows. */
+  private void remember(Cluster known) {
+    try {
+      ledger.restoreTerm(known, leadership.token());
+    } catch (FailoverLogException notNow) {
+      LOG.log(Level.DEBUG, "term {0} of {1}: {2}", known.term(), known.name(), notNow.reason());
+    }
+  }
+
+  /** Returns whether the marker may have changed, by this write or a concurrent one. */
+  private boolean wrote(Node primary, String before, OwnershipMarker ownershipMarker) {
+    try {
+      connections.withNewConnection(primary, ANSWER, connection -> write(connection, before, ownershipMarker.text()));
+      return true;
+    } catch (SQLException notNow) {
+      LOG.log(
+          Level.INFO,
+          "Could not write the ownership marker on {0}: {1}",
+          primary.name(),
+          notNow.getMessage());
+      return false;
+    }
+  }
+
+  /**
+   * Writes as an ordinary client session, so that a switchover ends or awaits it before reading the
+   * final WAL position.
+   *
+   * @return false if the markers changed meanwhile or the server no longer accepts writes
+   */
+  static boolean write(Connection connection, String before, String hold) throws SQLException {
+    execute(connection, "set application_name = 'failover-dashboard: hold'");
+    connection.setAutoCommit(false);
+    execute(connection, "set transaction read write");
+    execute(connection, "set local synchronous_commit = local");
+    execute(connection, ALONE);
+    String unchanged =
+        NodeSql.text(
+            connection, UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
+    if (!unchanged.equals("t")) {
+      connection.rollback();
+      return false;
+    }
+    execute(
+        connection,
+        "alter role current_user in database template0 set application_name = '%s'"
+            .formatted(hold.replace("'", "''")));
+    connection.commit();
+    return true;
+  }
+}

@@ -1,0 +1,138 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.core.readiness.OwnershipRecord;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.postgres.Sql;
+
+/** Stores and caches the installation id and its cluster ownership records. */
+public final class OwnershipStore {
+  private static final Logger LOG = System.getLogger(OwnershipStore.class.getName());
+
+  /**
+   * The wait after a takeover. The previous owner may use a marker up to a minute old, and may be
+   * in the middle of an operation.
+   */
+  static final Duration FRESH = ReadinessMonitor.SHORT_WHILE.plusSeconds(30);
+
+  private static final String READ =
+      """
+      select installation.id, known.id, coalesce(taken, 0),
+             coalesce(ordered_at between clock_timestamp() - ? * interval '1 second'
+               and clock_timestamp(), false), acted,
+             acting
+      from installation left join (
+        select cluster.id, taken, ordered_at,
+               exists (select from failover where failover.cluster_id = cluster.id)
+                 or exists (select from operation where operation.cluster_id = cluster.id
+                            and ended_as = 'COMPLETED') as acted,
+               exists (select from failover where failover.cluster_id = cluster.id
+                       and state = 'RUNNING') as acting
+        from cluster left join take_over on take_over.cluster_id = cluster.id) known
+        on acted or taken is not null
+      """;
+
+  private static final String TAKE =
+      """
+      insert into take_over (cluster_id, taken, ordered_kind, ordered_by, reason)
+      values (?, ?, ?, ?, ?)
+      on conflict (cluster_id) do update
+        set taken = excluded.taken, ordered_kind = excluded.ordered_kind,
+            ordered_by = excluded.ordered_by, reason = excluded.reason,
+            ordered_at = clock_timestamp()
+      """;
+
+  /** Until the control database responds, every marker counts as another installation's. */
+  private static final UUID UNKNOWN = new UUID(0, 0);
+
+  private record Known(UUID installation, Map<ClusterId, OwnershipRecord> clusters) {}
+
+  private final DataSource database;
+  private final EventStore events;
+  private volatile Known known = new Known(UNKNOWN, Map.of());
+
+  public OwnershipStore(DataSource database, EventStore events) {
+    this.database = database;
+    this.events = events;
+  }
+
+  /** Done every second or so. */
+  public void read() throws SQLException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(READ)) {
+      statement.setLong(1, FRESH.toSeconds());
+      try (ResultSet row = statement.executeQuery()) {
+        UUID installation = UNKNOWN;
+        Map<ClusterId, OwnershipRecord> clusters = new HashMap<>();
+        while (row.next()) {
+          installation = row.getObject(1, UUID.class);
+          UUID cluster = row.getObject(2, UUID.class);
+          if (cluster != null) {
+            clusters.put(
+                new ClusterId(cluster),
+                new OwnershipRecord(
+                    installation,
+                    row.getInt(3),
+                    row.getBoolean(4),
+                    row.getBoolean(5),
+                    row.getBoolean(6)));
+          }
+        }
+        known = new Known(installation, Map.copyOf(clusters));
+      }
+    }
+  }
+
+  /** Loads the installation id if needed; returns false while it is unavailable. */
+  public boolean known() {
+    if (!known.installation().equals(UNKNOWN)) {
+      return true;
+    }
+    try {
+      read();
+    } catch (SQLException notNow) {
+      LOG.log(Level.DEBUG, "Could not read the installation id", notNow);
+    }
+    return !known.installation().equals(UNKNOWN);
+  }
+
+  /** Answered from memory, but for the first time. */
+  public OwnershipRecord of(ClusterId cluster) {
+    known();
+    Known now = known;
+    return now.clusters().getOrDefault(cluster, OwnershipRecord.of(now.installation()));
+  }
+
+  /** Stores a takeover together with its event. */
+  public void recordTakeover(ClusterId cluster, int taken, DomainEvent told) throws SQLException {
+    ControlSql.transaction(
+        database,
+        connection -> {
+          Sql.update(
+              connection,
+              TAKE,
+              cluster.value(),
+              taken,
+              told.actor().kind(),
+              told.actor().name(),
+              told.reason());
+          events.append(connection, List.of(told));
+          return told;
+        });
+    read();
+  }
+}

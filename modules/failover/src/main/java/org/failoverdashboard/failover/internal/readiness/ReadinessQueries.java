@@ -1,0 +1,364 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.NodePrivilege;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
+import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+
+/**
+ * The read-only SQL queries behind the readiness checks. Each returns three text columns, defined
+ * by its {@link Kind}.
+ *
+ * <p>Version-dependent columns are read through JSON, so they are null where they do not exist.
+ */
+final class ReadinessQueries {
+  /**
+   * Other programs that fail this server over, by what each leaves there. Patroni signs its
+   * sessions, and gives a server its settings on the command line, where they stay while Patroni
+   * itself is away (CMDLINE_OPTIONS in its postgresql/config.py). repmgrd wants its library loaded,
+   * and stays signed in: to the database repmgr, as people call it, or by that name (repmgr's
+   * dbutils.c, fallback_application_name). stolon names all slots by one prefix, which a standby's
+   * settings show (its common.go).
+   */
+  private static final String MANAGERS =
+      """
+      select program, sign, command from (values
+        ('Patroni', 'its sessions are there', 'patronictl',
+          exists (select from pg_stat_activity
+                  where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi'))),
+        ('Patroni', 'it started the server', 'patronictl',
+          (select count(*) = 4 from pg_settings where source = 'command line' and name in
+            ('cluster_name', 'max_locks_per_transaction', 'max_worker_processes',
+             'track_commit_timestamp'))),
+        ('repmgrd', 'its library is loaded and its sessions are there', 'repmgr',
+          exists (select from pg_settings
+                  where name = 'shared_preload_libraries' and setting ~ '\\mrepmgr\\M')
+            and exists (select from pg_stat_activity
+                        where backend_type = 'client backend'
+                          and 'repmgr' in (datname, application_name))),
+        ('stolon', 'its replication slots are there', 'stolonctl',
+          exists (select from pg_replication_slots where slot_name like 'stolon\\_%')
+            or current_setting('primary_slot_name', true) like 'stolon\\_%'),
+        ('pg_auto_failover', 'its replication slots are there', 'pg_autoctl',
+          exists (select from pg_replication_slots
+                  where slot_name like 'pgautofailover_standby_%')),
+        ('CloudNativePG', 'it has the setting cnpg.config_sha256', 'kubectl cnpg',
+          current_setting('cnpg.config_sha256', true) is not null)
+      ) known(program, sign, command, there) where there
+      """;
+
+  private static final Map<Kind, String> QUERIES = new EnumMap<>(Kind.class);
+
+  static {
+    ask(
+        Kind.SERVER,
+        """
+        select case when pg_is_in_recovery() then 'standby' else 'primary' end,
+          current_setting('server_version_num'), quote_ident(current_user)
+        """);
+    ask(
+        Kind.SETTING,
+        """
+        select name,
+          case when name in ('restore_command', 'archive_command', 'archive_library')
+            then (setting not in ('', '(disabled)'))::text else setting end, source
+        from pg_settings where name in ('%s')
+        """
+            .formatted(String.join("', '", ServerInspection.SETTINGS)));
+    ask(
+        Kind.DATABASE,
+        "select quote_ident(current_database()), pg_postmaster_start_time()::text, ''");
+    // It goes before ALTER SYSTEM: PostgreSQL manual, 19.1.4 "Parameter Interaction via the Shell".
+    ask(
+        Kind.COMMAND_LINE,
+        """
+        select name,
+          case when name = 'default_transaction_read_only' and setting = 'on' then 'read-only' end,
+          '' from pg_settings where source = 'command line' and (
+          name in ('default_transaction_read_only', 'primary_conninfo', 'synchronous_standby_names')
+          or name = 'synchronous_commit' and setting in ('off', 'local'))
+        """);
+    ask(
+        Kind.REPLAY,
+        """
+        select wait_event,
+          case when pg_is_in_recovery() and pg_is_wal_replay_paused() then 'paused' else '' end,
+          case when coalesce(wait_event_type || '/' || wait_event, '') = '%s' then 'archive'
+            when coalesce(wait_event_type || '/' || wait_event, '') !~ '%s' then ''
+            when not current_setting('is_superuser')::bool and exists (
+                select from pg_stat_activity join pg_roles on pg_roles.oid = usesysid and rolsuper
+                where backend_type = 'client backend'
+                  and (xact_start is not null or state = 'disabled')) then 'superuser'
+            else 'sessions' end
+        from pg_stat_activity where backend_type = 'startup'
+        """
+            .formatted(ReplayProgress.RESTORING, ReplayProgress.CONFLICT));
+    ask(
+        Kind.RECEIVER,
+        "select %s, sender_host, sender_port::text from pg_stat_wal_receiver"
+            .formatted(Receiver.NAME));
+    ask(Kind.SENDER, "select application_name, state, host(client_addr) from pg_stat_replication");
+    // As Quiescing counts them.
+    ask(
+        Kind.SUPERUSER_SESSION,
+        """
+        select usename::text, application_name, pid::text
+        from pg_stat_activity join pg_roles on pg_roles.oid = usesysid and rolsuper
+        where backend_type = 'client backend' and pid <> pg_backend_pid()
+          and not (usename = session_user and application_name = 'failover-dashboard')
+        """);
+    ask(
+        Kind.SLOT,
+        """
+        select slot_name::text, case when restart_lsn is null then 'keeps nothing' end,
+          case when active and not temporary then 'used' end
+        from pg_replication_slots where slot_type = 'physical'
+        """);
+    ask(
+        Kind.CLIENT,
+        """
+        select distinct host(client_addr), '', '' from pg_stat_activity
+        where backend_type = 'client backend' and client_addr is not null
+          and client_addr is distinct from inet_server_addr() and not pg_is_in_recovery()
+          and application_name !~ '^failover-dashboard$|slotsync worker$'
+        """);
+    // The status is that of the last command: "|| false" or a pipe hides the one of ssh.
+    ask(
+        Kind.FATAL_COMMAND,
+        """
+        select name, '', '' from pg_settings
+        where name in ('restore_command', 'recovery_end_command') and pg_is_in_recovery()
+          and (setting ~ '\\m(ssh|scp|sftp)\\M[^|]*$'
+            or setting ~ '\\mrsync\\M[^|]*\\w:[^|]*$'
+            or setting ~ '\\mexit\\s+(12[6-9]|1[3-9]\\d|2\\d\\d)\\M')
+        """);
+    // The library's own version, whatever the locale; "C" and its like sort by bytes.
+    ask(
+        Kind.LOCALES,
+        """
+        select pg_collation_actual_version(oid), '', '' from pg_collation
+        where collprovider = 'c' and collcollate !~* '^(C|POSIX)([.]|$)'
+          and exists (select from pg_database d where datcollate !~* '^(C|POSIX)([.]|$)'
+            and coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') = 'c')
+        limit 1
+        """);
+    // What a standby copied from its primary is dropped there: slot.c, ReplicationSlotDrop.
+    ask(
+        Kind.LOST_SLOT,
+        """
+        select slot_name::text, coalesce(to_jsonb(s) ->> 'invalidation_reason', 'lost'), ''
+        from pg_replication_slots s
+        where %s
+          and not (pg_is_in_recovery() and coalesce((to_jsonb(s) ->> 'synced')::bool, false))
+        """
+            .formatted(JdbcReplicationSlots.INVALIDATED));
+    ask(
+        Kind.XMIN_SLOT,
+        """
+        select slot_name::text, coalesce(xmin, catalog_xmin)::text, '' from pg_replication_slots
+        where slot_type = 'physical' and not active and coalesce(xmin, catalog_xmin) is not null
+        """);
+    // Ready on a standby: PostgreSQL manual, 29.3 "Logical Replication Failover". The extension
+    // pg_failover_slots, for versions before that, has a slot active there until it is (its README,
+    // "How to check the standby is ready").
+    ask(
+        Kind.LOGICAL_SLOT,
+        """
+        select slot_name::text, database::text,
+          case when not {invalidated}
+            and (coalesce((to_jsonb(s) ->> 'synced')::bool, false)
+              or (pg_is_in_recovery() and not active and exists (select from pg_settings
+                  where name = 'shared_preload_libraries' and setting ~ '\\mpg_failover_slots\\M')))
+            then 'ready' else '' end
+        from pg_replication_slots s where slot_type = 'logical' and not temporary
+        """
+            .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED));
+    ask(
+        Kind.SUBSCRIPTION,
+        "select subname::text, datname::text, remedy from (%s) s"
+            .formatted(FencingStandbyNames.EVERY_SUBSCRIPTION));
+    ask(Kind.UNHELD_ROLE, "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS));
+    ask(Kind.LOOSE_ROLE, "select owner, remedy, '' from (%s) l".formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS));
+    // Of older WAL a checkpoint leaves what slots and wal_keep_size want (xlog.c, KeepLogSeg).
+    ask(
+        Kind.OLDEST_WAL,
+        """
+        select (least(
+            (select pg_wal_lsn_diff(redo_lsn, '0/0') from pg_control_checkpoint())
+              - 1048576 * (select setting::bigint from pg_settings where name = 'wal_keep_size'),
+            (select min(pg_wal_lsn_diff(restart_lsn, '0/0')) from pg_replication_slots s
+             where not {invalidated})
+          )::bigint / segment * segment)::text, '', ''
+        from (select pg_size_bytes(current_setting('wal_segment_size')) as segment) whole
+        where not pg_is_in_recovery()
+        """
+            .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED));
+    ask(
+        Kind.POSITION,
+        """
+        select pg_wal_lsn_diff(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),
+          '0/0')::bigint::text, '', ''
+        where pg_is_in_recovery()
+        """);
+    ask(
+        Kind.PREPARED,
+        "select replace(gid, '''', ''''''), database::text, '' from pg_prepared_xacts");
+    ask(
+        Kind.PASSWORD_END,
+        """
+        select rolname::text, rolvaliduntil::date::text, '' from pg_roles
+        where rolvaliduntil < now() + interval '30 days'
+          and (rolname = session_user or rolname in (select usename from pg_stat_replication))
+        """);
+    ask(
+        Kind.ARCHIVE_FAILURE,
+        """
+        select last_failed_wal, last_failed_time::timestamptz(0)::text, '' from pg_stat_archiver
+        where last_failed_time > coalesce(last_archived_time, '-infinity')
+          and current_setting('archive_mode') <> 'off'
+          and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
+        """);
+    ask(Kind.MANAGER, MANAGERS);
+    ask(Kind.HOLD, "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.ALL));
+  }
+
+  private static final String ALL =
+      QUERIES.entrySet().stream()
+          .map(query ->
+              "select '%s', * from (%s) as q%d(a, b, c)"
+                  .formatted(query.getKey(), query.getValue(), query.getKey().ordinal()))
+          .collect(Collectors.joining(" union all "));
+
+  private static final String BROKEN_FILE =
+      "select 'BROKEN_FILE', %s, error, '' from pg_file_settings where %s"
+          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.BLOCKS_RELOAD);
+
+  /**
+   * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local
+   * replication.
+   */
+  private static final String ACCESS_RULES =
+      """
+      select 'STREAMS_TO_NOBODY', '', '', '' where not exists (select from pg_hba_file_rules
+        where type like 'host%' and 'replication' = any (database) and auth_method <> 'reject'
+          and address !~ '^(127[.]|::1$|localhost$|samehost$)')
+      union all
+      select 'REPLICATION_RULE', address, netmask, nullif(auth_method, 'reject')
+      from pg_hba_file_rules where type like 'host%' and 'replication' = any (database)
+        and (auth_method <> 'reject' or (type = 'host' and 'all' = any (user_name)))
+      union all
+      select 'CLIENT_RULE', address, netmask, nullif(auth_method, 'reject')
+      from pg_hba_file_rules where type like 'host%' and database <> '{replication}'
+        and user_name <> array[session_user::text]
+        and (auth_method <> 'reject'
+          or (type = 'host' and 'all' = any (user_name) and 'all' = any (database)))
+      """;
+
+  private static final String MISSING_PROGRAM =
+      """
+      select 'MISSING_PROGRAM', name, program, ''
+      from (
+        select name, substring(setting from '^\\s*(/[^\\s"'';|&%]+)') as program from pg_settings
+        where name in ('restore_command', 'recovery_end_command') and pg_is_in_recovery()
+          and setting !~ '[|;]'
+      ) commands
+      where program is not null and (pg_stat_file(program, true)).size is null
+      """;
+
+  private ReadinessQueries() {}
+
+  private static void ask(Kind kind, String query) {
+    QUERIES.put(kind, query);
+  }
+
+  static ServerInspection ask(Connection connection, Node node) throws SQLException {
+    List<Fact> facts = new ArrayList<>();
+    ask(connection, ALL, facts);
+    judgeUpstream(connection, facts);
+    List<NodePrivilege> rights = PrivilegeQueries.query(connection);
+    if (given(rights, PrivilegeQueries.SETTINGS_FILES)) {
+      ask(connection, BROKEN_FILE, facts);
+    }
+    if (given(rights, PrivilegeQueries.ACCESS_RULES)) {
+      askOfFiles(connection, ACCESS_RULES, facts);
+    }
+    if (given(rights, PrivilegeQueries.SUPERUSERS)) {
+      askOfFiles(connection, MISSING_PROGRAM, facts);
+    }
+    return new ServerInspection(node, null, rights, facts);
+  }
+
+  /**
+   * A file that cannot be opened is an error of the view (PostgreSQL's hbafuncs.c, {@code
+   * fill_hba_view}), while the server goes by the rules that it has read. One that it may not look
+   * at is, too.
+   */
+  private static void askOfFiles(Connection connection, String questions, List<Fact> facts)
+      throws SQLException {
+    try {
+      ask(connection, questions, facts);
+    } catch (SQLException failure) {
+      if (AlterSystemCheck.isInterrupted(failure)) {
+        throw failure;
+      }
+    }
+  }
+
+  static boolean given(List<NodePrivilege> rights, String right) {
+    return rights.stream().anyMatch(it -> it.right().equals(right) && it.given());
+  }
+
+  private static void ask(Connection connection, String questions, List<Fact> facts)
+      throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(questions)) {
+      while (row.next()) {
+        facts.add(
+            new Fact(Kind.valueOf(row.getString(1)), text(row, 2), text(row, 3), text(row, 4)));
+      }
+    }
+  }
+
+  private static String text(ResultSet row, int column) throws SQLException {
+    String text = row.getString(column);
+    return text == null ? "" : text;
+  }
+
+  /** There may be a password in {@code primary_conninfo}: only what is wrong with it is kept. */
+  private static void judgeUpstream(Connection connection, List<Fact> facts) throws SQLException {
+    Predicate<Fact> isUpstream =
+        fact -> fact.kind() == Kind.SETTING && fact.name().equals("primary_conninfo");
+    List<Fact> upstreams = facts.stream().filter(isUpstream).toList();
+    facts.removeAll(upstreams);
+    for (Fact upstream : upstreams) {
+      try {
+        ConnectionString read = ConnectionString.parse(upstream.value());
+        if (read.checksHost()) {
+          facts.add(new Fact(Kind.CHECKS_HOST, "", "", ""));
+        }
+        facts.addAll(PasswordFile.lines(connection, read));
+      } catch (IllegalArgumentException unreadable) {
+        facts.add(
+            new Fact(Kind.UNREADABLE_UPSTREAM, String.valueOf(unreadable.getMessage()), "", ""));
+      }
+    }
+  }
+}

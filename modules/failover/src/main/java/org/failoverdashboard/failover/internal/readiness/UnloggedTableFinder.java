@@ -1,0 +1,94 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * Finds databases with unlogged tables, which are not replicated. This needs one connection per
+ * database, so it runs hourly in the background.
+ */
+final class UnloggedTableFinder {
+  private static final Logger LOG = System.getLogger(UnloggedTableFinder.class.getName());
+  private static final Duration OFTEN = Duration.ofHours(1);
+  private static final Duration ANSWER = Duration.ofSeconds(3);
+
+  /** One sign-in each. */
+  private static final int MOST_DATABASES = 20;
+
+  private static final String DATABASES =
+      """
+      select coalesce(string_agg(datname, '/'), '') from (
+        select datname::text as datname from pg_database where datallowconn and not datistemplate
+          and has_database_privilege(oid, 'connect') order by datname limit %d) them\
+      """
+          .formatted(MOST_DATABASES);
+
+  private static final String COUNT =
+      "select count(*)::text from pg_class where relpersistence = 'u' and relkind in ('r', 'm')";
+
+  private record Asked(List<Fact> found, long nanos) {}
+
+  private final NodeConnections connections;
+  private final ThreadFactory threads;
+  private final Time time;
+  private final Map<NodeId, Asked> asked = new ConcurrentHashMap<>();
+
+  UnloggedTableFinder(NodeConnections connections, ThreadFactory threads, Time time) {
+    this.connections = connections;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  /** What was found last; begins to ask again when that is long ago. */
+  List<Fact> of(Node primary) {
+    long now = time.nanoTime();
+    Asked last = asked.get(primary.id());
+    List<Fact> known = last == null ? List.of() : last.found();
+    if (last == null || now - last.nanos() > OFTEN.toNanos()) {
+      asked.put(primary.id(), new Asked(known, now));
+      threads.newThread(() -> asked.put(primary.id(), new Asked(ask(primary), now))).start();
+    }
+    return known;
+  }
+
+  private List<Fact> ask(Node primary) {
+    List<Fact> found = new ArrayList<>();
+    try {
+      String databases = connections.withNewConnection(primary, ANSWER, it -> text(it, DATABASES));
+      for (String database : databases.split("/")) {
+        String count = count(database, primary);
+        if (!count.equals("0")) {
+          found.add(new Fact(Kind.UNLOGGED, database, count, ""));
+        }
+      }
+    } catch (SQLException notNow) {
+      LOG.log(Level.DEBUG, "databases of {0}: {1}", primary.name(), notNow.getMessage());
+    }
+    return List.copyOf(found);
+  }
+
+  /** pg_hba.conf may allow access to only some databases. */
+  private String count(String database, Node primary) {
+    try {
+      return connections.inDatabase(database, primary, ANSWER, it -> text(it, COUNT));
+    } catch (SQLException notLetIn) {
+      LOG.log(Level.DEBUG, "{0} of {1}: {2}", database, primary.name(), notLetIn.getMessage());
+      return "0";
+    }
+  }
+}

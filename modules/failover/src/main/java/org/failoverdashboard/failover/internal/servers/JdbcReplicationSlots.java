@@ -1,0 +1,225 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.failover.domain.ReplicationSlot;
+import org.failoverdashboard.failover.domain.ServerSlotState;
+import org.failoverdashboard.failover.domain.SlotTask;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes the physical replication slots of servers. */
+public final class JdbcReplicationSlots implements ReplicationSlotReconciler.SlotAccess {
+  /**
+   * Reads the WAL positions and replication settings. {@code pg_settings} omits {@code
+   * primary_conninfo} without the privilege to read it.
+   */
+  private static final String SERVER =
+      """
+      select pg_is_in_recovery(), current_setting('primary_slot_name'),
+             case when pg_is_in_recovery()
+               then coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), '0/0')
+               else pg_current_wal_flush_lsn() end::text,
+             case when pg_is_in_recovery() then coalesce(pg_last_wal_replay_lsn(), '0/0')
+               else pg_current_wal_flush_lsn() end::text,
+             string_to_array(
+               translate(current_setting('synchronized_standby_slots', true), '" ', ''), ','),
+             coalesce((select setting from pg_settings
+                       where name = 'primary_conninfo' and pg_is_in_recovery()), '')
+      """;
+
+  /**
+   * Whether slot {@code s} is invalidated. Before version 18, a standby can reuse such a slot,
+   * which then shows as unreserved (slotfuncs.c, {@code pg_get_replication_slots}). Version 16
+   * reports no reason, so {@code safe_wal_size} distinguishes the cases. Up to version 15, reuse
+   * makes the slot valid again.
+   */
+  public static final String INVALIDATED =
+      """
+      (coalesce(s.wal_status, '') = 'lost' or to_jsonb(s) ->> 'invalidation_reason' is not null
+        or (current_setting('server_version_num') like '16%' and s.active
+          and coalesce(s.wal_status, '') = 'unreserved' and coalesce(s.safe_wal_size, 1) > 0))\
+      """;
+
+  /** Synchronised slots are logical (PostgreSQL manual, 47.2.3): none of ours. */
+  private static final String SLOTS =
+      """
+      select slot_name, active, restart_lsn::text,
+             coalesce(pg_wal_lsn_diff(?::pg_lsn, restart_lsn), 0)::bigint,
+             {invalidated},
+             coalesce(xmin, catalog_xmin) is not null
+      from pg_replication_slots s where slot_type = 'physical' and not temporary
+      """
+          .replace("{invalidated}", INVALIDATED);
+
+  /** Reserves WAL at once, not only when its standby comes. */
+  private static final String CREATE =
+      """
+      select pg_create_physical_replication_slot(?, true)
+      where not exists (select from pg_replication_slots where slot_name = ?)
+      """;
+
+  /**
+   * Advances only inactive slots, and only forwards. The replay position limits the target only
+   * during recovery (PostgreSQL manual, 9.28.4).
+   */
+  private static final String ADVANCE =
+      """
+      select pg_replication_slot_advance(slot_name, target)
+      from pg_replication_slots,
+        least(?::pg_lsn, case when pg_is_in_recovery() then pg_last_wal_replay_lsn() end) target
+      where slot_name = ? and slot_type = 'physical' and not active and restart_lsn < target
+      """;
+
+  private static final String DROP =
+      """
+      select pg_drop_replication_slot(slot_name) from pg_replication_slots s
+      where slot_name = ? and slot_type = 'physical' and not active
+      """;
+
+  private static final String DROP_LOST = DROP + " and " + INVALIDATED;
+
+  /**
+   * Disconnects the user of an invalidated slot, unless commits depend on it: a slow archive could
+   * delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
+   */
+  private static final String END_READER =
+      """
+      with sync as (
+        select count(*) filter (where sync_state = 'potential') as others,
+               count(*) filter (where sync_state = 'quorum') as quorum,
+               coalesce(substring(current_setting('synchronous_standby_names')
+                 from '(?i)^\\s*any\\s+(\\d+)')::int, 1) as needed
+        from pg_stat_replication where state = 'streaming')
+      select count(pg_terminate_backend(reader.pid))
+      from sync, pg_replication_slots s
+        join pg_stat_activity reader on reader.pid = s.active_pid
+      where slot_name = '{slot}' and {invalidated} and {may}
+        and (select case sync_state when 'sync' then others > 0 when 'quorum' then quorum > needed
+                      else true end
+             from pg_stat_replication where pid = s.active_pid)
+      """
+          .replace("{invalidated}", INVALIDATED)
+          .replace("{may}", ConfigurationFence.MAY_BE_ENDED);
+
+  private static final String IS_FREE =
+      "not exists (select from pg_replication_slots where slot_name = '{slot}' and active)";
+
+  /** Uses one statement, because a standby that finds no slot waits seconds before it retries. */
+  private static final String RENEW =
+      """
+      with dropped as materialized (
+        select slot_name, pg_drop_replication_slot(slot_name)::text as done
+        from pg_replication_slots
+        where slot_name = '{slot}' and slot_type = 'physical' and not active)
+      select pg_create_physical_replication_slot(slot_name, true) from dropped
+      where done is not null
+      """;
+
+  private final NodeSql sql;
+
+  public JdbcReplicationSlots(NodeSql sql) {
+    this.sql = sql;
+  }
+
+  @Override
+  public ServerSlotState read(Node node) throws NodeOperationException {
+    return sql.on(node, connection -> server(connection, node));
+  }
+
+  private static ServerSlotState server(Connection connection, Node node) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(SERVER)) {
+      row.next();
+      Lsn flushed = lsn(row.getString(3));
+      return new ServerSlotState(
+          node,
+          row.getBoolean(1),
+          row.getString(2),
+          row.getString(6),
+          names(row.getArray(5)),
+          flushed,
+          lsn(row.getString(4)),
+          slots(connection, flushed));
+    }
+  }
+
+  private static Set<String> names(@Nullable Array names) throws SQLException {
+    return names == null ? Set.of() : Set.copyOf(List.of((String[]) names.getArray()));
+  }
+
+  private static List<ReplicationSlot> slots(Connection connection, Lsn end) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(SLOTS)) {
+      statement.setString(1, end.toString());
+      try (ResultSet row = statement.executeQuery()) {
+        List<ReplicationSlot> slots = new ArrayList<>();
+        while (row.next()) {
+          String restart = row.getString(3);
+          slots.add(
+              new ReplicationSlot(
+                  row.getString(1),
+                  row.getBoolean(2),
+                  restart == null ? null : Lsn.parse(restart),
+                  row.getLong(4),
+                  row.getBoolean(5),
+                  row.getBoolean(6)));
+        }
+        return slots;
+      }
+    }
+  }
+
+  @Override
+  public boolean execute(SlotTask task) throws NodeOperationException {
+    return switch (task) {
+      case SlotTask.Create create -> asked(create.on(), CREATE, create.slot(), create.slot());
+      case SlotTask.Advance advance ->
+          asked(advance.on(), ADVANCE, advance.to().toString(), advance.slot());
+      case SlotTask.Renew renew ->
+          sql.on(renew.on(), connection -> renewed(connection, renew.slot()));
+      case SlotTask.Drop drop -> asked(drop.on(), DROP, drop.slot());
+      case SlotTask.Warn _ -> true;
+    };
+  }
+
+  private static boolean renewed(Connection connection, String slot) throws SQLException {
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> row.getRow() > 0,
+        List.of(END_READER.replace("{slot}", slot)),
+        NodeSql.waitUntil(IS_FREE.replace("{slot}", slot)),
+        RENEW.replace("{slot}", slot));
+  }
+
+  /** Ensures that the slot exists and is valid. */
+  static boolean ensure(Connection connection, String slot) throws SQLException {
+    return asked(connection, DROP_LOST, slot) | asked(connection, CREATE, slot, slot);
+  }
+
+  private boolean asked(Node node, String question, String... parameters) throws NodeOperationException {
+    return sql.on(node, connection -> asked(connection, question, parameters));
+  }
+
+  private static boolean asked(Connection connection, String question, String... parameters)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(question)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setString(i + 1, parameters[i]);
+      }
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next();
+      }
+    }
+  }
+}

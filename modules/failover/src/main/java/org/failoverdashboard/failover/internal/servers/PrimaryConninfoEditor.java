@@ -1,0 +1,443 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.servers.ConfigurationFence.RELOAD;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVES;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+import org.failoverdashboard.regions.api.time.Time;
+import org.postgresql.util.PSQLException;
+
+/** Reads, repoints and restores the {@code primary_conninfo} of standbys. */
+final class PrimaryConninfoEditor {
+  private static final Logger LOG = System.getLogger(PrimaryConninfoEditor.class.getName());
+
+  private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+
+  /**
+   * Whether the upstream accepted the stream. {@code pg_stat_wal_receiver} shows "streaming" even
+   * for a receiver that is about to be rejected (walreceiver.c, {@code WalReceiverMain}). An
+   * accepted one waits for WAL, writes it, or has differing message timestamps.
+   */
+  private static final String LET_IN =
+      """
+      (exists (
+        select from pg_stat_get_activity(null)
+        where backend_type = 'walreceiver' and wait_event ~* '^wal(receivermain|write|sync|init)')
+      or exists (
+        select from pg_stat_wal_receiver where last_msg_send_time <> last_msg_receipt_time))\
+      """;
+
+  /** Detects Patroni by its sessions, which appear within seconds and are cheap to query. */
+  private static final String MANAGER =
+      """
+      coalesce((select 'Patroni' from pg_stat_get_activity(null)
+                where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi')
+                limit 1), '')\
+      """;
+
+  private static final String UNREAD =
+      "select %s from pg_file_settings where %s limit 1"
+          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.PARSE_ERROR);
+
+  private static final String UPSTREAM = "select current_setting('primary_conninfo'), " + MANAGER;
+
+  /**
+   * {@link #UPSTREAM} plus slower checks that are needed once per session. The command line
+   * overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
+   */
+  private static final String FIRST_UPSTREAM =
+      """
+      select current_setting('primary_conninfo'), {manager},
+        (select system_identifier::text from pg_control_system())
+      where not exists (
+        select from pg_settings where name = 'primary_conninfo' and source = 'command line')
+      """
+          .replace("{manager}", MANAGER);
+
+  /** Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait. */
+  private static final String END_RETRY_WAIT =
+      """
+      if i in (10, 20, 40, 80, 200) then
+            if not %s then
+              perform pg_reload_conf();
+            end if;
+          end if\
+      """
+          .formatted(RECEIVES);
+
+  private static final String STREAMS = "streams";
+
+  /** The node is a returned former primary, which is fenced separately. */
+  private static final String PRIMARY = "primary";
+
+  /** Its replay waits for sessions of clients. */
+  private static final String HELD_UP = "held up";
+
+  /** Ignores short waits, which another standby may still end. */
+  private static final String AWAITED =
+      """
+      select case when exists (
+          select from pg_stat_activity
+          where wait_event = 'SyncRep' and clock_timestamp() - query_start > interval '500 ms')
+        then current_setting('synchronous_standby_names') else '' end
+      """;
+
+  /** The default application name of a WAL receiver (walreceiver.c). */
+  private static final String USUAL_NAME =
+      "select coalesce(nullif(current_setting('cluster_name'), ''), 'walreceiver')";
+
+  /** insufficient_privilege. */
+  private static final String FORBIDDEN = "42501";
+
+  /**
+   * The errors for a slot that cannot be created: no privilege, all slots in use, or slots disabled
+   * (slot.c, {@code ReplicationSlotCreate} and {@code CheckSlotRequirements}).
+   */
+  private static final Set<String> GIVES_NO_SLOT = Set.of(FORBIDDEN, "53400", "55000");
+
+  /** Selects the current user of a slot. */
+  private static final String READER =
+      """
+      select coalesce((
+        select format('%%s (process %%s)', application_name, pid)
+        from pg_replication_slots join pg_stat_activity on pid = active_pid
+        where slot_name = '%s'), '')
+      """;
+
+  private final NodeSql sql;
+  private final WalReceiverControl walReceiverControl;
+  private final Time time;
+
+  /** Caches the system identifier per connection. */
+  private final Map<Connection, String> databases =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  PrimaryConninfoEditor(NodeSql sql, WalReceiverControl walReceiverControl, Time time) {
+    this.walReceiverControl = walReceiverControl;
+    this.sql = sql;
+    this.time = time;
+  }
+
+  /** Rejects an unparsable upstream, which could not be repointed after the detach. */
+  NodeOperations.Upstream upstream(Node standby) throws NodeOperationException {
+    NodeOperations.Upstream upstream = sql.on(standby, this::upstream);
+    read(standby, upstream.connection());
+    return upstream;
+  }
+
+  /** A standby that cannot reload its configuration cannot be detached. */
+  private static void requireReadable(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(UNREAD)) {
+      if (row.next()) {
+        throw new SQLException("cannot reload the configuration: see " + row.getString(1));
+      }
+    } catch (SQLException failed) {
+      if (!FORBIDDEN.equals(failed.getSQLState())) {
+        throw failed;
+      }
+    }
+  }
+
+  private NodeOperations.Upstream upstream(Connection connection) throws SQLException {
+    requireReadable(connection);
+    String database = databases.get(connection);
+    if (database != null) {
+      return NodeSql.roundTrip(
+          connection,
+          row -> new NodeOperations.Upstream(row.getString(1), database, row.getString(2)),
+          UPSTREAM);
+    }
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(FIRST_UPSTREAM)) {
+      if (!row.next()) {
+        throw new SQLException(
+            "its primary_conninfo is set on the command line and cannot be changed");
+      }
+      databases.put(connection, row.getString(3));
+      return new NodeOperations.Upstream(row.getString(1), row.getString(3), row.getString(2));
+    }
+  }
+
+  private static ConnectionString read(Node standby, String upstream) throws NodeOperationException {
+    try {
+      return ConnectionString.parse(upstream);
+    } catch (IllegalArgumentException unreadable) {
+      throw new NodeOperationException(
+          false, "primary_conninfo of " + standby.name() + ": " + unreadable.getMessage());
+    }
+  }
+
+  /**
+   * Repoints a standby. Sessions that block its replay are terminated only if the new primary's
+   * commits wait for it.
+   */
+  void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    String towards = towards(upstream, standby, primary);
+    String slot = sql.on(standby, connection -> setUpstream(connection, towards));
+    walReceiverControl.resume(standby);
+    if (!slot.isEmpty()) {
+      ensureSlot(standby, slot, primary);
+    }
+    long deadline = time.nanoTime() + patience.toNanos();
+    String helping = END_RETRY_WAIT;
+    while (time.nanoTime() - deadline < 0) {
+      String help = helping;
+      String state = sql.on(standby, connection -> awaitStreaming(connection, after, help));
+      if (state.equals(STREAMS)) {
+        return;
+      }
+      if (state.equals(PRIMARY)) {
+        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      }
+      helping =
+          state.equals(HELD_UP) && isAwaited(standby, upstream, primary)
+              ? END_RETRY_WAIT + ";\n" + JdbcNodeOperations.END_CONFLICT
+              : END_RETRY_WAIT;
+      if (!slot.isEmpty() && leaveToAnother(slot, standby, primary)) {
+        slot = "";
+      }
+      time.sleep(ASK_AGAIN);
+    }
+    throw new NodeOperationException(
+        false, standby.name() + " does not stream after " + patience.toMillis() + " ms");
+  }
+
+  /** Whether a commit there waits, and this standby could confirm it. */
+  private boolean isAwaited(Node standby, String upstream, Node primary) {
+    try {
+      SynchronousSetting awaited =
+          SynchronousSetting.of(sql.onNewConnection(primary, connection -> text(connection, AWAITED)));
+      if (awaited.needed() == 0) {
+        return false;
+      }
+      Optional<String> name = read(standby, upstream).value("application_name");
+      return awaited.counts(
+          name.isPresent()
+              ? name.get()
+              : sql.on(standby, connection -> text(connection, USUAL_NAME)));
+    } catch (NodeOperationException unknown) {
+      return false;
+    }
+  }
+
+  private static String towards(String upstream, Node standby, Node primary)
+      throws NodeOperationException {
+    if (upstream.isEmpty()) {
+      throw new NodeOperationException(
+          false, standby.name() + " has no known primary_conninfo to repoint");
+    }
+    return read(standby, upstream).withPrimary(primary.replicationAddress()).format();
+  }
+
+  /**
+   * A standby cannot stream from a missing slot. If the slot cannot be created, it streams without
+   * one.
+   */
+  private void ensureSlot(Node standby, String slot, Node primary) throws NodeOperationException {
+    try {
+      makeSlot(slot, primary);
+    } catch (NodeOperationException failed) {
+      if (!givesNoSlot(failed)) {
+        throw failed;
+      }
+      streamWithoutSlot(
+          standby,
+          slot,
+          failed.reason(),
+          "SELECT pg_create_physical_replication_slot('%s') on %s".formatted(slot, primary.name()));
+    }
+  }
+
+  /** Falls back to the control connection, because the new primary may have no free connection. */
+  private void makeSlot(String slot, Node primary) throws NodeOperationException {
+    try {
+      sql.onNewConnection(primary, connection -> JdbcReplicationSlots.ensure(connection, slot));
+    } catch (NodeOperationException failed) {
+      if (givesNoSlot(failed)) {
+        throw failed;
+      }
+      sql.on(primary, connection -> JdbcReplicationSlots.ensure(connection, slot));
+    }
+  }
+
+  /**
+   * Handles two standbys that used the same slot name on different upstreams. The second is
+   * rejected while the first streams (slot.c, {@code ReplicationSlotAcquire}).
+   *
+   * @return whether the standby was switched to streaming without a slot
+   */
+  private boolean leaveToAnother(String slot, Node standby, Node primary) throws NodeOperationException {
+    String reader = reader(slot, primary);
+    if (reader.isEmpty()
+        || sql.on(standby, PrimaryConninfoEditor::isLetIn)
+        || !reader.equals(reader(slot, primary))) {
+      return false;
+    }
+    streamWithoutSlot(
+        standby,
+        slot,
+        "%s is using it on %s".formatted(reader, primary.name()),
+        "ALTER SYSTEM SET primary_slot_name with a different name on " + standby.name());
+    return true;
+  }
+
+  /** Returns an empty string if the slot is unused or the primary cannot be queried. */
+  private String reader(String slot, Node primary) {
+    try {
+      return sql.onNewConnection(
+          primary, connection -> text(connection, READER.formatted(escaped(connection, slot))));
+    } catch (NodeOperationException unknown) {
+      return "";
+    }
+  }
+
+  private static boolean isLetIn(Connection connection) throws SQLException {
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> row.getBoolean(1),
+        List.of(),
+        NodeSql.waitUntil(LET_IN),
+        "select " + LET_IN);
+  }
+
+  private void streamWithoutSlot(Node standby, String slot, String why, String cure)
+      throws NodeOperationException {
+    try {
+      sql.on(
+          standby,
+          connection -> {
+            NodeSql.execute(connection, "alter system set primary_slot_name = ''");
+            return text(connection, RELOAD);
+          });
+    } catch (NodeOperationException failed) {
+      throw isForbidden(failed)
+          ? new NodeOperationException(
+              false, "it cannot use its slot %s (%s): run %s".formatted(slot, why, cure), failed)
+          : failed;
+    }
+    LOG.log(Level.WARNING, "{0} streams without its slot {1} now: {2}", standby.name(), slot, why);
+  }
+
+  private static boolean givesNoSlot(NodeOperationException failed) {
+    return failed.getCause() instanceof SQLException refusal
+        && GIVES_NO_SLOT.contains(String.valueOf(refusal.getSQLState()));
+  }
+
+  private static boolean isForbidden(NodeOperationException failed) {
+    return failed.getCause() instanceof SQLException refusal
+        && FORBIDDEN.equals(refusal.getSQLState());
+  }
+
+  /**
+   * Waits until the standby streams a later timeline.
+   *
+   * <p>If the upstream changed while the receiver was starting, the standby sleeps for {@code
+   * wal_retrieve_retry_interval}. A reload ends that sleep, but affects every process and is used
+   * only then.
+   *
+   * @param helping statements to run during the wait
+   * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or another value while in
+   *     progress
+   */
+  private static String awaitStreaming(Connection connection, int after, String helping)
+      throws SQLException {
+    String streaming =
+        "exists (select from pg_stat_wal_receiver where received_tli > %d) and %s"
+            .formatted(after, LET_IN);
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> String.valueOf(row.getString(1)),
+        List.of(),
+        NodeSql.waitUntil(streaming, helping),
+        """
+        select case when not pg_is_in_recovery() then '%s'
+          when %s then '%s' when %s ~ '%s' then '%s'
+          when not %s then pg_reload_conf()::text end
+        """
+            .formatted(
+                PRIMARY,
+                streaming,
+                STREAMS,
+                ReplayProgress.STARTUP,
+                ReplayProgress.CONFLICT,
+                HELD_UP,
+                RECEIVES));
+  }
+
+  /**
+   * Resets the setting if another file has the same value. An {@code ALTER SYSTEM} entry would mask
+   * later password changes in that file.
+   */
+  private void writeBack(Node standby, String upstream) throws NodeOperationException {
+    String written =
+        """
+        select coalesce((
+          select setting from pg_file_settings
+          where name = 'primary_conninfo' and sourcefile not like '%/postgresql.auto.conf'
+          order by seqno desc limit 1), '')
+        """;
+    sql.on(
+        standby,
+        connection ->
+            upstream.equals(text(connection, written))
+                ? NodeSql.roundTrip(
+                    connection,
+                    row -> row.getString(1),
+                    "alter system reset primary_conninfo",
+                    RELOAD)
+                : setUpstream(connection, upstream));
+  }
+
+  /** Reattaches a standby. Succeeds on an unwritable disk if the detach never took effect. */
+  void restore(Node standby, String upstream) throws NodeOperationException {
+    walReceiverControl.resume(standby);
+    try {
+      writeBack(standby, upstream);
+    } catch (NodeOperationException failed) {
+      // After a timeout, a blocked ALTER SYSTEM of the detach may still complete.
+      boolean rejected =
+          failed.getCause() instanceof PSQLException error && error.getServerErrorMessage() != null;
+      if (!rejected
+          || !upstream.equals(
+              sql.on(standby, connection -> text(connection, "select " + JdbcNodeOperations.UPSTREAM)))) {
+        throw failed;
+      }
+    }
+  }
+
+  /** Returns the name of the slot it streams from; empty when none. */
+  private static String setUpstream(Connection connection, String upstream) throws SQLException {
+    return NodeSql.roundTrip(
+        connection,
+        row -> String.valueOf(row.getString(1)),
+        upstreamIs(connection, upstream),
+        "select current_setting('primary_slot_name') from pg_reload_conf()");
+  }
+
+  static String upstreamIs(Connection connection, String upstream) throws SQLException {
+    return "alter system set primary_conninfo = '" + escaped(connection, upstream) + "'";
+  }
+}

@@ -1,0 +1,382 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops writes on a primary for a switchover, and allows them again on rollback.
+ *
+ * <p>It applies the {@link ConfigurationFence} and terminates sessions until none is left. Settings that bypass
+ * the fence cause a refusal beforehand, because catalog changes would replicate to the new primary.
+ * If some sessions commit asynchronously, the primary is briefly monitored for further writes.
+ */
+final class PrimaryQuiescer {
+  private static final Duration POLL = Duration.ofMillis(2);
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+
+  private static final String OTHERS = "from pg_stat_activity where " + ConfigurationFence.CLIENTS;
+  private static final String END_SESSIONS = "select pg_terminate_backend(pid) " + OTHERS;
+
+  /** True when no client or apply worker is left. Clients reconnect within milliseconds. */
+  private static final String NO_CLIENTS =
+      "not exists (select from pg_stat_activity where (%s) or %s)"
+          .formatted(ConfigurationFence.CLIENTS, ConfigurationFence.APPLY_WORKERS);
+
+  private static final String END_ALL_SESSIONS =
+      NodeSql.waitUntil(NO_CLIENTS, "perform pg_terminate_backend(pid) " + OTHERS);
+
+  /**
+   * Once this session sees the setting, all new sessions do (postmaster.c,
+   * process_pm_reload_request). Roles and sessions cannot override it.
+   */
+  private static final String IN_FORCE = "select current_setting('synchronous_standby_names')";
+
+  private static final String QUIET =
+      IN_FORCE + ", " + NO_CLIENTS + ", exists (select from pg_subscription where subenabled)";
+
+  private static final String UNHELD =
+      """
+      select coalesce(string_agg(why, '; '), '') from (
+        select 'sessions with the settings of ' || owner || ' bypass the fence: '
+          || remedy as why
+        from (%s) unheld
+        union all
+        select 'subscription ' || subname || ' keeps applying rows, which the new primary'
+          || ' would lack: ' || remedy || ' in database ' || datname
+          || ' first, and ENABLE it on the new primary afterwards'
+        from (%s) subscriptions
+        union all
+        select 'its command line sets ' || name || ' = ' || setting
+          || ', which overrides ALTER SYSTEM: remove it and restart the server'
+        from (%s) started where setting in ('off', 'local')) causes
+      """
+          .formatted(
+              FencingStandbyNames.BYPASSING_OWNERS,
+              FencingStandbyNames.EVERY_SUBSCRIPTION,
+              ServerSettingsSql.OF_COMMAND_LINE);
+
+  /** Matches sessions whose role or database commits asynchronously. */
+  private static final String LOOSE =
+      """
+      from (%s) loose join pg_stat_activity on %s
+        and setrole in (0, usesysid) and setdatabase in (0, datid)\
+      """
+          .formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS, ConfigurationFence.CLIENTS);
+
+  /** Selects the statements that make those sessions synchronous. */
+  private static final String REMEDY =
+      "select coalesce(string_agg(distinct remedy, '; '), '') " + LOOSE;
+
+  /** How long to wait for those sessions to reconnect and write. */
+  private static final Duration WATCH = Duration.ofSeconds(1);
+
+  /**
+   * Whether those sessions write or have only reconnected. Allows for autovacuum and for one test
+   * commit by another instance.
+   */
+  private static final String BACK =
+      """
+      select case
+        when %s - {before} > 1 and (
+          not exists (select from pg_stat_activity where backend_type = 'autovacuum worker')
+          or exists (select %s)) then 'writes'
+        when exists (select %s and query_start is not null
+          and clock_timestamp() - backend_start > interval '300 ms') then 'back'
+        else '' end\
+      """
+          .formatted(CommitProbe.NEXT, LOOSE, LOOSE);
+
+  /** A local commit that flushes all earlier WAL, so that the WAL senders send it. */
+  private static final List<String> COMMIT =
+      List.of(
+          "begin read write",
+          "set local synchronous_commit = local",
+          "select pg_logical_emit_message(true, 'failover-dashboard', 'quiesced')",
+          "commit");
+
+  private static final String END_OF_WAL =
+      "select pg_current_wal_flush_lsn()::text, " + CommitProbe.NEXT;
+
+  /** An instance whose host was frozen learns of a rollback only from the server. */
+  private static final String RELEASED = "writes were enabled again";
+
+  /**
+   * Lists sessions that may have committed rows asynchronously since the quiesce. A commit without
+   * rows takes 40 bytes, or 48 with logical decoding (PostgreSQL's xact.c, {@code
+   * XactLogCommitRecord}). While autovacuum runs, a client must also show a writing statement.
+   */
+  private static final String INSISTING =
+      """
+      select case
+        when current_setting('synchronous_standby_names') !~ 'nobody, term {term}([^0-9]|$)'
+        then '{released}'
+        when commits > 0
+          and pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '{end}') > 32
+            + commits * case current_setting('wal_level') when 'logical' then 48 else 40 end
+          and (not exists (select from pg_stat_activity where backend_type = 'autovacuum worker')
+            or exists (select from pg_stat_activity
+                       where (%s) and query ~* '(insert|update|delete|merge|copy|call|commit)'))
+        then (
+          select coalesce(left(string_agg(distinct usename || coalesce(
+                   ' (' || nullif(application_name, '') || ')', ''), ', '), 300),
+                 'none')
+          from pg_stat_activity where %s) else '' end
+      from (select count(*) as commits from (%s) committed) since
+      """
+          .formatted(ConfigurationFence.CLIENTS, ConfigurationFence.CLIENTS, CommitProbe.COMMITTED);
+
+  /** The maximum time between the quiesce and the detach. */
+  private static final Duration SOON = Duration.ofSeconds(10);
+
+  /**
+   * A quiesced primary.
+   *
+   * @param term the switchover's term
+   * @param end the end of its WAL
+   * @param next {@link CommitProbe#NEXT} at that position
+   * @param successor the standby that has caught up, or null
+   */
+  private record Quiet(
+      Node primary, long term, Lsn end, long next, long sinceNanos, @Nullable NodeId successor) {
+    Quiet leftTo(Node standby) {
+      return new Quiet(primary, term, end, next, sinceNanos, standby.id());
+    }
+  }
+
+  private final NodeSql sql;
+  private final Time time;
+  private final ParallelExecutor parallelExecutor;
+  private volatile @Nullable Quiet quiet;
+
+  PrimaryQuiescer(NodeSql sql, ParallelExecutor parallelExecutor, Time time) {
+    this.sql = sql;
+    this.parallelExecutor = parallelExecutor;
+    this.time = time;
+  }
+
+  /**
+   * Returns a WAL position that covers every acknowledged commit.
+   *
+   * <p>On an asynchronous primary, commits start waiting only after the checkpointer has reloaded,
+   * which a busy checkpoint delays (PostgreSQL's syncrep.c, SyncRepUpdateSyncStandbysDefined). A
+   * test commit must therefore be seen waiting first.
+   */
+  Lsn quiesce(Node primary, long term, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    if (isStillQuiet(primary, term)) {
+      return end(primary, term, COMMIT);
+    }
+    String names = sql.on(primary, connection -> text(connection, IN_FORCE));
+    boolean raising = !FencingStandbyNames.belongsToTerm(names, term);
+    String loose = "";
+    if (raising) {
+      rejectBypassingSettings(primary);
+      loose = sql.on(primary, connection -> text(connection, REMEDY));
+      sql.on(primary, connection -> ConfigurationFence.write(connection, OptionalLong.of(term)));
+    }
+    // ALTER SYSTEM waits for the disk several times, and a reload has every process read all files.
+    List<String> first =
+        raising
+            ? List.of(ConfigurationFence.READ_ONLY, ConfigurationFence.RELOAD, END_SESSIONS)
+            : List.of(ConfigurationFence.RELOAD, END_SESSIONS);
+    boolean quiet = false;
+    boolean waits = !raising || !(names.isEmpty() || FencingStandbyNames.isFencingValue(names));
+    Duration wait = CommitProbe.SHORTEST_WAIT;
+    long deadline = time.nanoTime() + patience.toNanos();
+    while (time.nanoTime() - deadline < 0) {
+      List<String> next = first;
+      // Sessions that start after the reload have the new settings.
+      quiet = quiet || sql.on(primary, connection -> isQuiet(connection, term, next));
+      first = List.of(END_SESSIONS);
+      if (quiet) {
+        Duration atMost = wait;
+        CommitProbe.CommitOutcome commitOutcome =
+            waits
+                ? CommitProbe.CommitOutcome.UNKNOWN
+                : sql.on(primary, connection -> CommitProbe.tryCommit(connection, "on", atMost));
+        boolean held = commitOutcome == CommitProbe.CommitOutcome.HELD;
+        if ((waits || held) && !loose.isEmpty()) {
+          rejectActiveWriters(primary, loose);
+          return end(primary, term, COMMIT);
+        }
+        if (waits || held) {
+          return end(primary, term, held ? List.of() : COMMIT);
+        }
+        wait = commitOutcome == CommitProbe.CommitOutcome.UNKNOWN ? CommitProbe.longer(wait) : wait;
+      }
+      time.sleep(POLL);
+    }
+    throw new NodeOperationException(
+        false,
+        primary.name()
+            + " still has sessions, or acknowledges commits, after "
+            + patience.toMillis()
+            + " ms");
+  }
+
+  private void rejectBypassingSettings(Node primary) throws NodeOperationException {
+    String unheld = sql.on(primary, connection -> text(connection, UNHELD));
+    if (!unheld.isEmpty()) {
+      throw new NodeOperationException(false, primary.name() + ": " + unheld);
+    }
+  }
+
+  /**
+   * @param remedy the statements that make the affected sessions synchronous
+   */
+  private void rejectActiveWriters(Node primary, String remedy)
+      throws NodeOperationException, InterruptedException {
+    String before = sql.on(primary, connection -> text(connection, "select " + CommitProbe.NEXT));
+    long deadline = time.nanoTime() + WATCH.toNanos();
+    String back = "";
+    while (back.isEmpty() && time.nanoTime() - deadline < 0) {
+      time.sleep(LOOK_AGAIN);
+      back = sql.on(primary, connection -> text(connection, BACK.replace("{before}", before)));
+    }
+    if (back.equals("writes")) {
+      throw new NodeOperationException(
+          false,
+          "a client keeps writing on %s despite read-only mode and may commit asynchronously: run %s first"
+              .formatted(primary.name(), remedy));
+    }
+  }
+
+  /** Rechecks a quiesced primary, because sessions may have reconnected. */
+  private boolean isStillQuiet(Node primary, long term) throws NodeOperationException {
+    Quiet before = quiet;
+    return before != null
+        && before.term() == term
+        && before.primary().equals(primary)
+        && sql.on(primary, connection -> isQuiet(connection, term, List.of(END_SESSIONS)));
+  }
+
+  /** One round trip; repeated as long as sessions come faster than they are ended. */
+  private static boolean isQuiet(Connection connection, long term, List<String> first)
+      throws SQLException {
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> {
+          if (row.getBoolean(3)) {
+            throw new SQLException(
+                "a subscription was enabled during the switchover and is applying rows");
+          }
+          return FencingStandbyNames.belongsToTerm(row.getString(1), term) && row.getBoolean(2);
+        },
+        first,
+        END_ALL_SESSIONS,
+        QUIET);
+  }
+
+  /**
+   * @param first makes sure that everything before it is on the disk
+   */
+  private Lsn end(Node primary, long term, List<String> first) throws NodeOperationException {
+    String[] statements =
+        Stream.concat(first.stream(), Stream.of(END_OF_WAL)).toArray(String[]::new);
+    return sql.on(
+        primary,
+        connection ->
+            NodeSql.roundTrip(
+                connection,
+                row -> {
+                  Lsn end = lsn(row.getString(1));
+                  quiet = new Quiet(primary, term, end, row.getLong(2), time.nanoTime(), null);
+                  return end;
+                },
+                statements));
+  }
+
+  /** Waits for the position or the timeout, and returns the standby's flush position. */
+  Lsn catchUp(Node standby, Lsn position, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    String wait = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
+    long deadline = time.nanoTime() + patience.toNanos();
+    Lsn held = sql.on(standby, connection -> held(connection, wait));
+    while (held.compareTo(position) < 0 && time.nanoTime() - deadline < 0) {
+      time.sleep(POLL);
+      held = sql.on(standby, connection -> held(connection, wait));
+    }
+    if (held.compareTo(position) >= 0) {
+      Quiet left = quiet;
+      quiet = left == null ? null : left.leftTo(standby);
+    }
+    return held;
+  }
+
+  /**
+   * Starts checking the quiesced primary for acknowledged writes, if this standby is the switchover
+   * target.
+   */
+  ParallelExecutor.Pending<String> startWriterCheck(Node standby) {
+    Quiet left = quiet;
+    if (left == null
+        || !standby.id().equals(left.successor())
+        || time.nanoTime() - left.sinceNanos() > SOON.toNanos()) {
+      return parallelExecutor.begin(List.of(), primary -> "");
+    }
+    String question =
+        INSISTING
+            .replace("{term}", Long.toString(left.term()))
+            .replace("{released}", RELEASED)
+            .replace("{next}", Long.toString(left.next()))
+            .replace("{end}", left.end().toString());
+    return parallelExecutor.begin(
+        List.of(left.primary()),
+        primary -> sql.on(primary, connection -> text(connection, question)));
+  }
+
+  /** An unresponsive primary does not cause a refusal. */
+  static void rejectActiveWriters(Map<Node, String> looked) throws NodeOperationException {
+    for (Map.Entry<Node, String> primary : looked.entrySet()) {
+      if (primary.getValue().equals(RELEASED)) {
+        throw new NodeOperationException(false, primary.getKey().name() + ": " + RELEASED + " meanwhile");
+      }
+      if (!primary.getValue().isEmpty()) {
+        throw new NodeOperationException(
+            false,
+            ("a client keeps writing on %s despite read-only mode and commits"
+                    + " asynchronously (connected: %s). Stop the client first, or keep it from"
+                    + " turning off default_transaction_read_only and synchronous_commit, for"
+                    + " example through PGOPTIONS")
+                .formatted(primary.getKey().name(), primary.getValue()));
+      }
+    }
+  }
+
+  private static Lsn held(Connection connection, String wait) throws SQLException {
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> lsn(row.getString(1)),
+        List.of(),
+        wait,
+        "select pg_last_wal_receive_lsn()::text");
+  }
+
+  /** Reverts {@link #quiesce} if it was applied in this term. */
+  void release(Node primary, long term) throws NodeOperationException {
+    quiet = null;
+    sql.on(
+        primary,
+        connection -> {
+          String stored = ConfigurationFence.settings(connection).names();
+          return stored != null && FencingStandbyNames.belongsToTerm(stored, term) && ConfigurationFence.makeWritable(connection);
+        });
+  }
+}

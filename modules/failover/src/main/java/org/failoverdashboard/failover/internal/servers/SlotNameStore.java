@@ -1,0 +1,40 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
+
+/** Stores each node's last known replication slot name in the control database. */
+public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {
+  private static final String NOTE =
+      """
+      insert into node_slot (node_id, slot_name)
+      select id, ? from node where id = ?
+      on conflict (node_id) do update set slot_name = excluded.slot_name
+      """;
+
+  private final DataSource database;
+
+  public SlotNameStore(DataSource database) {
+    this.database = database;
+  }
+
+  @Override
+  public Map<NodeId, String> read() throws SQLException {
+    Map<NodeId, String> known = new HashMap<>();
+    Sql.each(
+        database,
+        "select node_id, slot_name from node_slot",
+        row -> known.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2)));
+    return known;
+  }
+
+  @Override
+  public void save(NodeId node, String slot) throws SQLException {
+    Sql.update(database, NOTE, slot, node.value());
+  }
+}

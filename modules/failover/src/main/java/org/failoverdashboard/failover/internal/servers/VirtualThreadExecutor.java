@@ -1,0 +1,59 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Runs a task on several nodes in parallel, with one virtual thread per node. */
+public final class VirtualThreadExecutor implements ParallelExecutor {
+  private final ThreadFactory threads;
+
+  public VirtualThreadExecutor(ThreadFactory threads) {
+    this.threads = threads;
+  }
+
+  @Override
+  public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+    Map<Node, T> done = new ConcurrentHashMap<>();
+    List<Thread> running = new ArrayList<>();
+    for (Node node : nodes) {
+      Thread thread = threads.newThread(() -> run(node, task, done));
+      thread.setName("act-" + node.name());
+      thread.start();
+      running.add(thread);
+    }
+    return new Running<>(running, done);
+  }
+
+  private static <T> void run(Node node, Task<T> task, Map<Node, T> done) {
+    try {
+      done.put(node, task.with(node));
+    } catch (NodeOperationException missing) {
+      done.remove(node);
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private record Running<T>(List<Thread> threads, Map<Node, T> done) implements Pending<T> {
+    @Override
+    public Map<Node, T> await() throws InterruptedException {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      return done;
+    }
+
+    @Override
+    public void cancel() throws InterruptedException {
+      threads.forEach(Thread::interrupt);
+      await();
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+
+/**
+ * Prevents standbys from streaming from a former primary. A restarted server writes WAL at once
+ * (PostgreSQL's xlog.c, {@code PerformRecoveryXLogAction}), and a standby that receives it can no
+ * longer follow the new primary.
+ *
+ * <p>No reloadable setting disables sending, so idle connections occupy all {@code max_wal_senders}
+ * slots until the server or this instance stops. This requires the REPLICATION attribute and a
+ * sufficient connection limit.
+ */
+public final class WalSenderBlocker {
+  /**
+   * Terminates physical WAL senders and counts the slots to occupy. Logical senders may still
+   * deliver earlier changes, and are kept. Half of the role's connection limit stays free for
+   * monitoring.
+   */
+  private static final String END_RECEIVERS =
+      """
+      with me as (
+        select rolsuper or rolreplication and (rolconnlimit < 0
+            or rolconnlimit >= 2 * current_setting('max_wal_senders')::int) as may
+        from pg_roles where rolname = current_user),
+      senders as materialized (
+        select pid, usesysid,
+               usename = session_user and application_name = 'failover-dashboard'
+                 or exists (select from pg_replication_slots slot
+                            where slot.active_pid = pid and slot_type = 'logical') as stays
+        from pg_stat_activity where backend_type = 'walsender')
+      select case when may then current_setting('max_wal_senders')::int
+               - (select count(*) from senders where stays) else 0 end,
+             (select count(pg_terminate_backend(pid)) from senders where may and not stays and %s)
+      from me
+      """
+          .formatted(ConfigurationFence.MAY_BE_ENDED);
+
+  /** Terminates the blocking connections of all instances, including failed ones. */
+  private static final String END_OWN =
+      """
+      select count(pg_terminate_backend(pid)) from pg_stat_activity
+      where backend_type = 'walsender' and usename = session_user
+        and application_name = 'failover-dashboard'
+      """;
+
+  /** The blocking connections to one server. */
+  private static final class BlockingConnections {
+    private final List<Connection> taken = new ArrayList<>();
+    private boolean left;
+
+    synchronized void add(Connection place) throws SQLException {
+      if (left) {
+        place.close();
+      } else {
+        taken.add(place);
+      }
+    }
+
+    synchronized void leave() {
+      left = true;
+      for (Connection place : taken) {
+        try {
+          place.close();
+        } catch (SQLException gone) {
+          // The connection ended with the server.
+        }
+      }
+    }
+  }
+
+  private final NodeSql sql;
+  private final NodeConnections connections;
+  private final ThreadFactory threads;
+  private final Map<NodeId, BlockingConnections> places = new ConcurrentHashMap<>();
+
+  public WalSenderBlocker(NodeConnections connections, ThreadFactory threads) {
+    this.sql = new NodeSql(connections, node -> false);
+    this.connections = connections;
+    this.threads = threads;
+  }
+
+  /**
+   * Starts blocking the node's WAL senders in the background. Callers repeat this, because a
+   * standby may reconnect first.
+   */
+  void block(Node node) {
+    BlockingConnections own = places.computeIfAbsent(node.id(), id -> new BlockingConnections());
+    threads.newThread(() -> takeAll(node, own)).start();
+  }
+
+  private void takeAll(Node node, BlockingConnections own) {
+    try {
+      int free = sql.on(node, WalSenderBlocker::endReceivers);
+      for (int i = 0; i < free; i++) {
+        threads.newThread(() -> takeOne(node, own)).start();
+      }
+    } catch (NodeOperationException notNow) {
+      // Retried while the node is fenced.
+    }
+  }
+
+  /** Starts unblocking the node's WAL senders in the background. */
+  void unblock(Node node) {
+    threads.newThread(() -> freeAll(node)).start();
+  }
+
+  private void freeAll(Node node) {
+    try {
+      sql.on(node, WalSenderBlocker::endOwn);
+    } catch (NodeOperationException notNow) {
+      // The server soon drops the connections of a failed instance by itself.
+    }
+  }
+
+  private static boolean endOwn(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      return statement.execute(END_OWN);
+    }
+  }
+
+  private static int endReceivers(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(END_RECEIVERS)) {
+      row.next();
+      return row.getInt(1);
+    }
+  }
+
+  private void takeOne(Node node, BlockingConnections own) {
+    try {
+      own.add(connections.openReplicationConnection(node));
+    } catch (SQLException refused) {
+      // A standby connected first, and is disconnected in the next round.
+    }
+  }
+
+  /** Closes the blocking connections to all other nodes. */
+  void releaseAllExcept(Set<NodeId> nodes) {
+    for (NodeId node : places.keySet()) {
+      if (!nodes.contains(node)) {
+        places.remove(node).leave();
+      }
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package org.failoverdashboard.failover.internal;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.orders.OperationReader;
+import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
+import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.lab.fixture.PlaintextCipher;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.UuidV7;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+
+/** A test cluster with a leader instance and the operation services. */
+public abstract class LeaderClusterFixture extends OneCluster {
+  public static final Actor ADMIN = Actor.person("admin");
+
+  public final List<DomainEvent> events = new ArrayList<>();
+  public EventStore history = (_, _) -> {};
+  public LeaderLease lease;
+  public DecisionOutcome foreseen = DecisionOutcome.REFUSE;
+
+  @BeforeEach
+  void aLeader() throws SQLException {
+    lease = new LeaderLease(database, "here", new SystemTime());
+    lease.renew();
+    events.clear();
+    history = (_, _) -> {};
+  }
+
+  public static Request switchover(@Nullable String target, String reason) {
+    return new Request("orders", Kind.SWITCHOVER, target, List.of(), reason);
+  }
+
+  public Operation operation(UUID id) {
+    return orders().operation(id).orElseThrow();
+  }
+
+  public FailoverClaim claim(UUID id) throws FailoverLogException {
+    PreFailoverTopology preFailoverTopology =
+        new PreFailoverTopology(known(), old.id(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
+    return ledger()
+        .claim(id, new UUID(0, 8), preFailoverTopology, decision(DecisionOutcome.SWITCH_OVER), lease.token());
+  }
+
+  public void complete(FailoverClaim claim) throws FailoverLogException {
+    ledger().publish(claim, heir, true);
+    ledger().completed(claim);
+  }
+
+  public Decision decision(DecisionOutcome outcome) {
+    return new Decision(
+        "a-rule", outcome, "because", heir.id(), List.of(), null, List.of(), List.of(), List.of());
+  }
+
+  public JdbcFailoverRepository ledger() {
+    return new JdbcFailoverRepository(
+        database,
+        lease.holder(),
+        new PlaintextCipher(),
+        new FixedInventory(known()),
+        "here",
+        cluster -> {},
+        Thread.ofVirtual().factory());
+  }
+
+  public DefaultOperationService orders() {
+    SystemTime time = new SystemTime();
+    UuidV7 ids = new UuidV7(time, new SecureRandom());
+    return new DefaultOperationService(
+        new FixedInventory(known()),
+        new OperationValidator(Set.of("cool-down")),
+        (cluster, request, checked, by) -> decision(foreseen),
+        new OperationStore(database, history),
+        new OperationReader(database),
+        new EventEmitter(events::add, ids, time),
+        ids,
+        () -> {});
+  }
+
+  public Cluster known() {
+    return new Cluster(
+        new ClusterId(CLUSTER),
+        "orders",
+        Policy.FASTEST,
+        List.of(old, heir),
+        0,
+        old.id(),
+        false,
+        0);
+  }
+}

@@ -1,0 +1,275 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Member;
+import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Entry;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
+import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** On a real control database: what becomes of a move is known from its rows alone. */
+class RegionMoveStoreIT extends ThreeClusters {
+  @Test
+  void derivesEachClustersStateFromItsOperation() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    assertThat(states(id)).containsExactly(State.WAITING, State.WAITING, State.WAITING);
+
+    order(id, 1, "null");
+    order(id, 2, "'REFUSED'");
+    assertThat(states(id)).containsExactly(State.MOVING, State.LEFT, State.WAITING);
+    assertThat(move(id).move().clusters().get(1).said()).isEqualTo("it is paused");
+
+    execute("update operation set ended_at = clock_timestamp(), ended_as = 'COMPLETED'");
+    primary(1, away(1));
+    primary(3, away(3));
+    assertThat(states(id))
+        .as("the third was failed over meanwhile")
+        .containsExactly(State.MOVED, State.LEFT, State.MOVED);
+  }
+
+  /** Patroni, or a failover, took the other standby of the same region. */
+  @Test
+  void primaryOnAnotherNodeInTheRegionHasNotMoved() throws SQLException {
+    UUID other = new UUID(4, 1);
+    neighbour(other);
+    UUID id = record(entry(Kind.EVACUATE, null));
+    order(id, 1, "'COMPLETED'");
+    primary(1, other);
+
+    assertThat(states(id)).startsWith(State.LEFT);
+    assertThat(move(id).rows())
+        .extracting(Row::atHome)
+        .as("it needs not come home")
+        .first()
+        .isEqualTo(true);
+
+    primary(1, away(1));
+    assertThat(states(id)).startsWith(State.MOVED);
+  }
+
+  @Test
+  void keepsTheResultUntilARetry() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    order(id, 1, "'REFUSED'");
+    primary(2, away(2));
+    primary(3, away(3));
+    store.end(move(id), List.of());
+    primary(1, away(1));
+    primary(2, home(2));
+
+    assertThat(states(id)).containsExactly(State.LEFT, State.MOVED, State.MOVED);
+    assertThat(move(id).move().state()).isEqualTo(Progress.LEFT_BEHIND);
+
+    store.retry(move(id), move(id).rows().getFirst());
+    assertThat(states(id)).containsExactly(State.MOVED, State.MOVED, State.MOVED);
+  }
+
+  /** Its target died in the first, which took its writers away. */
+  @Test
+  void listsTheIncidentOfEveryAttempt() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    order(id, 1, "'ABANDONED'");
+    execute("update operation set incident_id = '%s'".formatted(new UUID(6, 1)));
+    store.retry(move(id), move(id).rows().getFirst());
+    order(id, 1, "'COMPLETED'");
+    execute(
+        "update operation set incident_id = '%s' where incident_id is null"
+            .formatted(new UUID(6, 2)));
+
+    Member member = move(id).move().clusters().getFirst();
+
+    assertThat(member.incident()).isEqualTo(new UUID(6, 2));
+    assertThat(member.incidents()).containsExactlyInAnyOrder(new UUID(6, 1), new UUID(6, 2));
+  }
+
+  @Test
+  void unplannedFailoverCountsAsMoved() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    order(id, 2, "'REFUSED'");
+    lose(1);
+    lose(2);
+    primary(1, away(1));
+
+    List<Member> told = move(id).move().clusters();
+
+    assertThat(told).extracting(Member::state).startsWith(State.MOVED, State.LEFT);
+    assertThat(told).extracting(Member::replaced).containsExactly(true, true, false);
+    assertThat(told.getFirst().said()).isEqualTo("its primary failed and was replaced: it is dead");
+    assertThat(told.getFirst().incident()).isEqualTo(new UUID(5, 1));
+  }
+
+  @Test
+  void explainsWhyAClusterHasNotMoved() throws SQLException {
+    UUID id = record(entry(Kind.RETURN, null));
+    primary(1, away(1));
+    primary(2, away(2));
+    primary(3, away(3));
+    execute("delete from node where id = '%s'".formatted(home(1)));
+    order(id, 2, "null");
+    execute("update operation set outcome = null, expires_at = clock_timestamp()");
+    execute(
+        "insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at,"
+            + " request_digest) values ('%s', '%s', 'SWITCHOVER', 'r', 'person', 'bob',"
+                .formatted(UUID.randomUUID(), cluster(3).value())
+            + " clock_timestamp() + interval '1 min', 'd')");
+
+    assertThat(states(id)).containsExactly(State.LEFT, State.LEFT, State.WAITING);
+    assertThat(move(id).move().clusters())
+        .extracting(Member::said)
+        .containsExactly(
+            "its original primary is no longer in the inventory",
+            "no leader instance started it in time",
+            "another operation is pending or running");
+  }
+
+  @Test
+  void regionStaysClosedUntilFailback() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+
+    assertThat(store.closed()).containsExactly("eu");
+    assertThatThrownBy(() -> record(entry(Kind.EVACUATE, null)))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining("eu is closed already, by move " + id);
+    assertThatThrownBy(() -> store.requireOpen(List.of("us", "eu")))
+        .as("of a failure domain only one is")
+        .hasMessageStartingWith("eu is closed already, by move " + id + ". ");
+    store.requireOpen(List.of("us"));
+
+    record(entry(Kind.RETURN, null));
+
+    assertThat(store.closed()).isEmpty();
+    assertThat(move(id).move().endedAt()).as("it begins nothing any more").isNotNull();
+  }
+
+  /** It was held, and brought home before it had ended. */
+  @Test
+  void reversedMoveKeepsItsResults() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    primary(1, away(1));
+
+    UUID back = record(entry(Kind.RETURN, null));
+    primary(1, home(1));
+
+    assertThat(states(id)).containsExactly(State.MOVED, State.LEFT, State.LEFT);
+    assertThat(move(id).move().clusters())
+        .extracting(Member::said)
+        .containsExactly(
+            null, "the move was ended before its turn", "the move was ended before its turn");
+    record(entry(Kind.EVACUATE, null));
+    primary(1, away(1));
+    assertThat(states(back)).containsExactly(State.MOVED, State.MOVED, State.MOVED);
+  }
+
+  @Test
+  void marksAnOverdueSwitchoverAsHung() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    order(id, 1, "null");
+    execute(
+        "insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,"
+            + " old_position, old_timeline, synchronous_standby_names) select id, id, cluster_id, 2,"
+            + " 'RUNNING', 'switchover-ordered', 'it is ordered', '%s', '0/0', 1, '' from operation"
+                .formatted(home(1)));
+    assertThat(move(id).rows().getFirst().hangs()).isFalse();
+
+    execute("update failover set started_at = started_at - interval '31 s'");
+
+    assertThat(move(id).rows()).extracting(Row::hangs).containsExactly(true, false, false);
+  }
+
+  /** There is no failover of it. */
+  @Test
+  void tracksAPatroniSwitchover() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, null));
+    order(id, 1, "null");
+    UUID incident = new UUID(5, 1);
+    execute(
+        "update operation set handed_over_at = clock_timestamp(), incident_id = '%s'"
+            .formatted(incident));
+
+    Member member = move(id).move().clusters().getFirst();
+
+    assertThat(member.incident()).isEqualTo(incident);
+    assertThat(member.begunAt()).isNotNull();
+    assertThat(move(id).rows().getFirst().hangs()).isFalse();
+
+    execute("update operation set handed_over_at = handed_over_at - interval '31 s'");
+    assertThat(states(id)).startsWith(State.MOVING);
+    assertThat(move(id).rows()).extracting(Row::hangs).containsExactly(true, false, false);
+    execute("update operation set ended_at = clock_timestamp(), ended_as = 'ABANDONED'");
+    assertThat(move(id).rows().getFirst().hangs()).isFalse();
+  }
+
+  @Test
+  void sameKeyReturnsTheSameMove() throws SQLException {
+    UUID id = record(entry(Kind.EVACUATE, "key"));
+
+    assertThat(record(entry(Kind.EVACUATE, "key"))).isEqualTo(id);
+    assertThat(store.recorded(ANN, "key", "EVACUATE")).isEqualTo(id);
+    assertThatThrownBy(() -> store.recorded(ANN, "key", "another"))
+        .isInstanceOf(InventoryConflictException.class);
+  }
+
+  private UUID record(Entry entry) throws SQLException {
+    DomainEvent told =
+        new DomainEvent(
+            entry.id(), "system", "fleet.told", Instant.EPOCH, ANN, null, "a test", Map.of());
+    return store.record(entry, told);
+  }
+
+  private static Entry entry(Kind kind, @Nullable String key) {
+    List<Home> homes =
+        List.of(1, 2, 3).stream().map(n -> new Home(cluster(n), new NodeId(home(n)))).toList();
+    return new Entry(
+        UUID.randomUUID(),
+        kind,
+        false,
+        "eu",
+        List.of("eu"),
+        "new racks",
+        ANN,
+        Set.of("ann"),
+        key,
+        kind.name(),
+        homes);
+  }
+
+  /** Its switchover is ordered under the key of its attempt. */
+  private void order(UUID move, int number, String endedAs) throws SQLException {
+    Stored stored = move(move);
+    execute(
+        "insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at,"
+            + " request_digest, idempotency_key, ended_as, ended_at, outcome) values ("
+            + "'%s', '%s', 'SWITCHOVER', 'r', 'person', 'ann', clock_timestamp() + interval '1 min',"
+                .formatted(UUID.randomUUID(), cluster(number).value())
+            + " 'd', '%s', %s, case when %s is null then null else clock_timestamp() end,"
+                .formatted(stored.key(stored.rows().get(number - 1)), endedAs, endedAs)
+            + " 'it is paused')");
+  }
+
+  /** The rules replace its primary. */
+  private void lose(int number) throws SQLException {
+    execute(
+        "insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,"
+            + " old_position, old_timeline, synchronous_standby_names, ended_at) values ('%s', '%s',"
+                .formatted(UUID.randomUUID(), new UUID(5, number))
+            + " '%s', 2, 'COMPLETED', 'primary-dead', 'it is dead', '%s', '0/0', 1, '',"
+                .formatted(cluster(number).value(), home(number))
+            + " clock_timestamp())");
+  }
+}

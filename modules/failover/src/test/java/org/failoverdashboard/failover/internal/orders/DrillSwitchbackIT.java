@@ -1,0 +1,110 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.failover.internal.LeaderClusterFixture;
+import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.UuidV7;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A drill goes there and back again. */
+class DrillSwitchbackIT extends LeaderClusterFixture {
+  @Test
+  void switchesBackOnceWhenTheFormerPrimaryStreams() throws SQLException, FailoverLogException {
+    UUID there = drill();
+    drills().submitDue();
+    assertThat(ledger().pendingOperations()).isEmpty();
+
+    control.execute("update failover set rejoined_at = clock_timestamp()");
+    lease.renew();
+    drills().submitDue();
+    drills().submitDue();
+
+    PendingOperation back = ledger().pendingOperations().getFirst();
+    assertThat(back.kind()).isEqualTo(PendingOperation.Kind.DRILL);
+    assertThat(back.target()).isEqualTo(old.id());
+    assertThat(back.by()).isEqualTo(ADMIN);
+    assertThat(back.reason()).isEqualTo("back after the drill: to see it");
+    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(back.id(), there);
+
+    control.execute(
+        "update failover set id = '%s', rejoined_at = clock_timestamp() where id = '%s'"
+            .formatted(back.id(), there));
+    drills().submitDue();
+    assertThat(orders().page(null, 10)).hasSize(2);
+  }
+
+  @Test
+  void doesNotSwitchBackWhenLateSupersededOrNotLeader() throws SQLException, FailoverLogException {
+    drill();
+    control.execute(
+        "update failover set rejoined_at = clock_timestamp(), ended_at = ended_at - interval '11"
+            + " min'");
+    drills().submitDue();
+    assertThat(ledger().pendingOperations()).isEmpty();
+
+    control.execute("update failover set ended_at = clock_timestamp()");
+    control.execute("update lease set token = token + 1");
+    drills().submitDue();
+    assertThat(ledger().pendingOperations()).isEmpty();
+
+    control.execute("update lease set token = token - 1");
+    UUID other = orders().submit(switchover("heir", "another"), ADMIN, null);
+    control.execute(
+        "update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED' where id = '"
+            + other
+            + "'");
+    drills().submitDue();
+    assertThat(ledger().pendingOperations()).isEmpty();
+  }
+
+  /** Its way back is ordered under another key of the same kind. */
+  @Test
+  void skipsClustersOfARegionDrill() throws SQLException, FailoverLogException {
+    UUID move = UUID.randomUUID();
+    control.execute(
+        "insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,"
+            + " request_digest) values ('%s', 'EVACUATE', true, 'eu', '{eu}', 'to see it', '%s', '%s',"
+                .formatted(move, ADMIN.kind(), ADMIN.name())
+            + " 'd')");
+    drill("move " + move + " " + UUID.randomUUID() + " 1");
+    control.execute("update failover set rejoined_at = clock_timestamp()");
+
+    drills().submitDue();
+    assertThat(ledger().pendingOperations()).isEmpty();
+
+    control.execute("update region_move set drill = false");
+    drills().submitDue();
+    assertThat(ledger().pendingOperations()).as("by this alone").hasSize(1);
+  }
+
+  private UUID drill() throws FailoverLogException {
+    return drill(null);
+  }
+
+  /** A drill whose way there is completed. */
+  private UUID drill(@Nullable String key) throws FailoverLogException {
+    Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
+    UUID id = orders().submit(request, ADMIN, key);
+    complete(claim(id));
+    return id;
+  }
+
+  private DrillSwitchback drills() {
+    return new DrillSwitchback(
+        new LeaseGuardedStatements(database, lease.holder()),
+        lease,
+        new UuidV7(new SystemTime(), new SecureRandom()));
+  }
+}

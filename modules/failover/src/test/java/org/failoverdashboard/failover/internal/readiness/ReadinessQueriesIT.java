@@ -1,0 +1,564 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.failover.internal.LabServers.ask;
+import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.NodePrivilege;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What real servers answer to a fresh sign-in, to a superuser and to the roles of roles.sql. */
+@Timeout(120)
+final class ReadinessQueriesIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "wal_level", "logical",
+          "wal_keep_size", "0",
+          "max_connections", "40",
+          "reserved_connections", "5");
+
+  @TempDir private static Path directory;
+  private static LabCluster cluster;
+  private static LabNode primary;
+  private static LabNode standby;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster =
+        LabCluster.start(
+            LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1").with(SETTINGS),
+            new SystemTime());
+    primary = cluster.nodes().get(0);
+    standby = cluster.nodes().get(1);
+    execute(
+        primary,
+        Files.readString(Path.of("../../docs/roles.sql")),
+        "create role stranger login password 's'",
+        "create role watcher login password 'w'",
+        "grant failover_watch to watcher",
+        "create role actor login password 'a'",
+        "grant failover_act to actor",
+        "create subscription feed connection 'host=nowhere' publication p with (connect = false)",
+        "alter subscription feed set (slot_name = 'feed')",
+        "alter subscription feed enable");
+  }
+
+  @AfterAll
+  static void end() {
+    cluster.close();
+  }
+
+  @Test
+  void reportsSwitchoverBlockersOnPrimary() throws SQLException {
+    try (Connection superuser = primary.server().connect("postgres")) {
+      ServerInspection found = inspect(primary, "actor", "a");
+
+      assertThat(superuser.isValid(1)).isTrue();
+      assertThat(facts(found, Kind.SERVER)).extracting(Fact::name).containsExactly("primary");
+      assertThat(facts(found, Kind.SUBSCRIPTION))
+          .containsExactly(
+              new Fact(Kind.SUBSCRIPTION, "feed", "postgres", "ALTER SUBSCRIPTION feed DISABLE"));
+      assertThat(facts(found, Kind.SUPERUSER_SESSION)).isNotEmpty();
+      assertThat(facts(found, Kind.SENDER)).extracting(Fact::name).contains(standby.name());
+      assertThat(facts(found, Kind.SETTING))
+          .extracting(Fact::name)
+          .contains("synchronous_standby_names", "max_connections", "allow_alter_system")
+          .doesNotContain("primary_conninfo");
+      assertThat(facts(found, Kind.SETTING))
+          .filteredOn(fact -> fact.name().equals("archive_command"))
+          .extracting(Fact::value)
+          .containsExactly("false");
+    }
+  }
+
+  @Test
+  void reportsUpstreamOfStandby() throws SQLException {
+    ServerInspection found = inspect(standby, "actor", "a");
+
+    assertThat(facts(found, Kind.SERVER)).extracting(Fact::name).containsExactly("standby");
+    assertThat(facts(found, Kind.RECEIVER)).extracting(Fact::name).containsExactly(standby.name());
+    assertThat(facts(found, Kind.REPLAY)).extracting(Fact::value).containsExactly("");
+    assertThat(facts(found, Kind.UNREADABLE_UPSTREAM)).isEmpty();
+  }
+
+  /** PostgreSQL shows them without quotes. */
+  @Test
+  void readsApplicationNameWithSpaces() throws SQLException {
+    String upstream = ask(standby, "select current_setting('primary_conninfo')");
+    try {
+      streamBy(upstream + " application_name='DC1 db 2'", "DC1 db 2");
+
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.RECEIVER))
+          .extracting(Fact::name)
+          .containsExactly("DC1 db 2");
+    } finally {
+      streamBy(upstream, standby.name());
+    }
+  }
+
+  private static void streamBy(String upstream, String name) throws SQLException {
+    execute(
+        standby,
+        "alter system set primary_conninfo = '" + upstream.replace("'", "''") + "'",
+        "select pg_reload_conf()");
+    awaitAnswer(
+        primary, "select string_agg(application_name, ', ') from pg_stat_replication", name);
+  }
+
+  /** A superuser's report keeps the standby from replaying that a table is gone. */
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  void reportsWhatBlocksReplay(String tracked) throws SQLException {
+    execute(primary, "create table reported ()");
+    awaitAnswer(standby, "select count(*) from pg_class where relname = 'reported'", "1");
+    try (Connection report = standby.server().connect("postgres")) {
+      report.createStatement().execute("set track_activities = " + tracked);
+      report.setAutoCommit(false);
+      report.createStatement().execute("select from reported");
+      execute(primary, "set synchronous_commit = local", "drop table reported");
+      awaitAnswer(standby, "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT), "t");
+
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.REPLAY))
+          .extracting(Fact::more)
+          .containsExactly("superuser");
+      assertThat(facts(inspectBySuperuser(standby), Kind.REPLAY))
+          .extracting(Fact::more)
+          .containsExactly("sessions");
+    }
+  }
+
+  /** Its startup process waits for nothing then, and PostgreSQL shows no wait event. */
+  @Test
+  void busyReplayIsNotReportedAsBlocked() throws Exception {
+    execute(primary, "create table busy (id bigint)");
+    try (Connection report = standby.server().connect("postgres")) {
+      report.setAutoCommit(false);
+      report.createStatement().execute("select from pg_class limit 1");
+      AtomicBoolean enough = new AtomicBoolean();
+      Thread load =
+          Thread.startVirtualThread(() -> {
+            while (!enough.get()) {
+              insertMany();
+            }
+          });
+      Fact replay;
+      do {
+        replay = facts(inspect(standby, "actor", "a"), Kind.REPLAY).getFirst();
+        assertThat(replay.more()).as(replay.name()).isEmpty();
+      } while (!replay.name().isEmpty());
+      enough.set(true);
+      load.join();
+    }
+  }
+
+  private static void insertMany() {
+    SqlClient.on(primary).execute("insert into busy select generate_series(1, 20000)");
+  }
+
+  @Test
+  void unloggedTablesAreFoundInEveryDatabase() throws Exception {
+    execute(primary, "create database shop");
+    try (Connection shop = primary.server().connect("shop")) {
+      shop.createStatement().execute("create unlogged table baskets ()");
+    }
+    try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
+      UnloggedTableFinder tables = new UnloggedTableFinder(connections, Thread::new, new SystemTime());
+      List<Fact> found = tables.of(node(primary));
+      long limit = System.nanoTime() + PATIENCE.toNanos();
+      while (found.isEmpty() && System.nanoTime() - limit < 0) {
+        Thread.sleep(20);
+        found = tables.of(node(primary));
+      }
+
+      assertThat(found).containsExactly(new Fact(Kind.UNLOGGED, "shop", "1", ""));
+    }
+  }
+
+  /** It starts no more, and until then no reload has any effect. */
+  @Test
+  void reportsConfigurationFileError() throws Exception {
+    Path file = standby.server().dataDirectory().resolve("postgresql.conf");
+    String before = Files.readString(file);
+    for (String mistake : List.of("max_conections = 100", "work_mem = 4MB 5MB")) {
+      Files.writeString(file, before + mistake + "\n");
+
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.BROKEN_FILE))
+          .singleElement()
+          .satisfies(fact -> assertThat(fact.name()).contains(file.getFileName() + ", line "));
+    }
+    // As configuration management leaves it that writes as root.
+    Files.setPosixFilePermissions(file, Set.of());
+    assertThat(facts(inspect(standby, "actor", "a"), Kind.BROKEN_FILE))
+        .singleElement()
+        .satisfies(fact -> assertThat(fact.value()).contains("could not open"));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+
+    Files.writeString(file, before + "max_connections = 321\n");
+    assertThat(facts(inspect(standby, "actor", "a"), Kind.BROKEN_FILE)).isEmpty();
+    Files.writeString(file, before);
+  }
+
+  @Test
+  void reportsReplicationHbaEntries() throws Exception {
+    assertThat(facts(inspect(standby, "actor", "a"), Kind.STREAMS_TO_NOBODY)).hasSize(1);
+
+    Path rules = standby.server().dataDirectory().resolve("pg_hba.conf");
+    String line = "hostssl replication all 10.0.0.7/32 scram-sha-256\n";
+    Files.writeString(rules, line, StandardOpenOption.APPEND);
+    ServerInspection found = inspect(standby, "actor", "a");
+    assertThat(facts(found, Kind.STREAMS_TO_NOBODY)).isEmpty();
+    assertThat(facts(found, Kind.REPLICATION_RULE))
+        .as("to one foreign address only")
+        .endsWith(new Fact(Kind.REPLICATION_RULE, "10.0.0.7", "255.255.255.255", "scram-sha-256"));
+    assertThat(facts(found, Kind.CLIENT_RULE))
+        .as("to clients of this host only")
+        .isNotEmpty()
+        .extracting(Fact::name)
+        .doesNotContain("10.0.0.7");
+    assertThat(facts(inspect(primary, "actor", "a"), Kind.SENDER))
+        .extracting(Fact::more)
+        .containsExactly("127.0.0.1");
+  }
+
+  /** Another library stands in for the extension: only its name is asked for. */
+  @Test
+  void slotSyncedByExtensionIsReady() throws Exception {
+    Path libraries =
+        Path.of(ask(primary, "select setting from pg_config where name = 'PKGLIBDIR'"));
+    Path extension = directory.resolve("pg_failover_slots");
+    Files.copy(libraries.resolve("pgoutput.so"), directory.resolve("pg_failover_slots.so"));
+    AtomicBoolean enough = new AtomicBoolean();
+    Thread snapshots =
+        Thread.startVirtualThread(() -> {
+          while (!enough.get()) {
+            logSnapshot();
+          }
+        });
+    try {
+      execute(standby, "select pg_create_logical_replication_slot('kept', 'pgoutput')");
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.LOGICAL_SLOT))
+          .contains(new Fact(Kind.LOGICAL_SLOT, "kept", "postgres", ""));
+
+      restart("shared_preload_libraries=" + extension);
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.LOGICAL_SLOT))
+          .contains(new Fact(Kind.LOGICAL_SLOT, "kept", "postgres", "ready"));
+    } finally {
+      enough.set(true);
+      snapshots.join();
+      restart();
+      execute(standby, "select pg_drop_replication_slot('kept')");
+    }
+  }
+
+  /** A slot on a standby begins with the next one. */
+  private static void logSnapshot() {
+    SqlClient.on(primary).execute("select pg_log_standby_snapshot()");
+  }
+
+  @Test
+  void reportsCommandLineSettings() throws Exception {
+    String upstream = ask(standby, "show primary_conninfo");
+    restart(
+        "synchronous_standby_names=x",
+        "synchronous_commit=local",
+        "default_transaction_read_only=on",
+        "primary_conninfo=" + upstream);
+    try {
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.COMMAND_LINE))
+          .containsExactlyInAnyOrder(
+              new Fact(Kind.COMMAND_LINE, "synchronous_standby_names", "", ""),
+              new Fact(Kind.COMMAND_LINE, "synchronous_commit", "", ""),
+              new Fact(Kind.COMMAND_LINE, "default_transaction_read_only", "read-only", ""),
+              new Fact(Kind.COMMAND_LINE, "primary_conninfo", "", ""));
+    } finally {
+      restart();
+    }
+  }
+
+  /** PostgreSQL ends with a command that ends so (its xlogarchive.c). */
+  @Test
+  void reportsPotentiallyFatalRecoveryCommand() throws Exception {
+    assertThat(fatal("ssh archive cat wal/%f > %p")).containsExactly("restore_command");
+    assertThat(fatal("exit 255")).containsExactly("restore_command");
+    assertThat(fatal("ssh archive cat wal/%f > %p || false")).isEmpty();
+    assertThat(fatal("ssh archive cat wal/%f.gz | gunzip > %p")).isEmpty();
+    assertThat(fatal("rsync -a archive:wal/%f %p")).containsExactly("restore_command");
+    assertThat(fatal("rsync -a /archive/%f %p")).isEmpty();
+    assertThat(fatal("/nowhere/fetch %f %p || cp /archive/%f %p")).isEmpty();
+    assertThat(facts(inspectBySuperuser(standby), Kind.MISSING_PROGRAM)).isEmpty();
+    assertThat(fatal("/nowhere/fetch %f %p")).isEmpty();
+    assertThat(facts(inspectBySuperuser(standby), Kind.MISSING_PROGRAM))
+        .containsExactly(new Fact(Kind.MISSING_PROGRAM, "restore_command", "/nowhere/fetch", ""));
+    assertThat(fatal("/bin/false")).isEmpty();
+    assertThat(facts(inspectBySuperuser(standby), Kind.MISSING_PROGRAM)).isEmpty();
+
+    execute(standby, "alter system reset restore_command", "select pg_reload_conf()");
+  }
+
+  private static List<String> fatal(String command) throws Exception {
+    execute(
+        standby, "alter system set restore_command = '" + command + "'", "select pg_reload_conf()");
+    awaitAnswer(standby, "show restore_command", command);
+    return facts(inspect(standby, "actor", "a"), Kind.FATAL_COMMAND).stream()
+        .map(Fact::name)
+        .toList();
+  }
+
+  /** As a restore to a point in time leaves it; the remedy is the one of the table. */
+  @Test
+  void reportsRecoveryTargetUntilCleared() throws Exception {
+    execute(standby, "alter system set recovery_target_time = '2100-01-01 00:00:00+00'");
+    restart();
+    assertThat(target()).startsWith("2100-01-01");
+
+    execute(standby, "ALTER SYSTEM SET recovery_target_time = ''");
+    restart();
+    assertThat(target()).isEmpty();
+  }
+
+  private static String target() throws SQLException {
+    return facts(inspect(standby, "actor", "a"), Kind.SETTING).stream()
+        .filter(fact -> fact.name().equals("recovery_target_time"))
+        .findFirst()
+        .orElseThrow()
+        .value();
+  }
+
+  private static void restart(String... settings) throws Exception {
+    List<String> options = new ArrayList<>();
+    for (String setting : settings) {
+      options.addAll(List.of("-c", setting));
+    }
+    standby.server().stop(StopMode.FAST);
+    standby.server().start(options.toArray(String[]::new));
+    assertThat(cluster.awaitStreaming(primary)).isTrue();
+  }
+
+  /** A standby lets nobody drop what it copied: that goes with the primary's. */
+  @Test
+  void reportsInvalidatedSlotWhereItCanBeDropped() throws Exception {
+    String upstream = ask(standby, "show primary_conninfo");
+    execute(
+        primary,
+        "select pg_create_physical_replication_slot('copier')",
+        "select pg_create_logical_replication_slot('cdc', 'pgoutput', false, false, true)");
+    execute(
+        standby,
+        "alter system set primary_conninfo = '%s dbname=postgres'"
+            .formatted(upstream.replace("'", "''")),
+        "alter system set primary_slot_name = 'copier'",
+        "alter system set hot_standby_feedback = on",
+        "alter system set sync_replication_slots = on",
+        "select pg_reload_conf()");
+    try {
+      awaitAnswer(standby, "select count(*) from pg_replication_slots where synced", "1");
+      execute(
+          primary,
+          "alter system set max_slot_wal_keep_size = '1MB'",
+          "select pg_reload_conf()",
+          "select pg_logical_emit_message(false, 'wal', repeat('x', 1000000))"
+              + " from generate_series(1, 5)",
+          "checkpoint");
+      awaitAnswer(
+          standby,
+          "select count(*) from pg_replication_slots where synced and wal_status = 'lost'",
+          "1");
+
+      assertThat(facts(inspect(primary, "actor", "a"), Kind.LOST_SLOT))
+          .extracting(Fact::name)
+          .contains("cdc");
+      assertThat(facts(inspect(standby, "actor", "a"), Kind.LOST_SLOT)).isEmpty();
+    } finally {
+      execute(
+          standby,
+          "alter system set primary_conninfo = '%s'".formatted(upstream.replace("'", "''")),
+          "alter system reset primary_slot_name",
+          "alter system reset hot_standby_feedback",
+          "alter system reset sync_replication_slots",
+          "select pg_reload_conf()");
+      execute(
+          primary,
+          "select pg_drop_replication_slot('cdc')",
+          "alter system reset max_slot_wal_keep_size",
+          "select pg_reload_conf()");
+      assertThat(cluster.awaitStreaming(primary)).isTrue();
+    }
+  }
+
+  /** As pg_basebackup names it, and as libpq finds it in the home of the server's user. */
+  @ParameterizedTest
+  @ValueSource(strings = {"passfile='%s/.pgpass'", ""})
+  void reportsPasswordFileHosts(String named) throws SQLException, IOException {
+    Files.writeString(
+        directory.resolve(".pgpass"),
+        """
+        # db0:5432:*:*:secret
+        db1:5432:replication:repl:secret
+        fd00\\:\\:1:*:*:*:se:cret
+        db2:5432:app:repl:secret
+        db3:5432:replication:other:secret
+        """);
+    ConnectionString upstream =
+        ConnectionString.parse("host=db1 user=repl " + named.formatted(directory));
+
+    try (Connection superuser = standby.server().connect("postgres")) {
+      assertThat(PasswordFile.lines(superuser, upstream))
+          .containsExactly(
+              new Fact(Kind.PASSWORD_LINE, "db1", "5432", ""),
+              new Fact(Kind.PASSWORD_LINE, "fd00::1", "*", ""));
+    }
+    try (LabServers.Connections actors = new LabServers.Connections("actor", "a");
+        Connection actor = actors.connect(node(standby))) {
+      assertThat(PasswordFile.lines(actor, upstream)).as("it may read no files").isEmpty();
+    }
+  }
+
+  /** It tells from where on it kept WAL, and keeps none. */
+  @Test
+  void invalidatedSlotRetainsNoWal() throws Exception {
+    String slot = " from pg_replication_slots where slot_name = 'forgotten'";
+    execute(
+        primary,
+        "select pg_create_logical_replication_slot('forgotten', 'pgoutput')",
+        "select pg_switch_wal()",
+        "alter system set idle_replication_slot_timeout = '1s'",
+        "select pg_reload_conf()",
+        "select pg_sleep(1.1)",
+        "checkpoint");
+    try {
+      awaitAnswer(primary, "select invalidation_reason" + slot, "idle_timeout");
+      long kept = Long.parseLong(ask(primary, "select restart_lsn - '0/0'::pg_lsn" + slot));
+
+      assertThat(facts(inspect(primary, "actor", "a"), Kind.OLDEST_WAL))
+          .singleElement()
+          .satisfies(oldest -> assertThat(Long.parseLong(oldest.name())).isGreaterThan(kept));
+    } finally {
+      execute(
+          primary,
+          "alter system reset idle_replication_slot_timeout",
+          "select pg_reload_conf()",
+          "select pg_drop_replication_slot('forgotten')");
+    }
+  }
+
+  @Test
+  void inspectsPrimaryWithAllConnectionsInUse() throws Exception {
+    List<Connection> clients = new ArrayList<>();
+    try (LabServers.Connections strangers = new LabServers.Connections("stranger", "s")) {
+      assertThatThrownBy(() -> takeAll(strangers, clients)).hasMessageContaining("reserved");
+
+      assertThat(facts(inspect(primary, "actor", "a"), Kind.SERVER)).hasSize(1);
+    } finally {
+      for (Connection client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  private static ServerInspection inspectBySuperuser(LabNode lab) throws SQLException {
+    return inspect(lab, cluster.observer().user(), cluster.observer().password());
+  }
+
+  private static void takeAll(LabServers.Connections strangers, List<Connection> taken)
+      throws SQLException {
+    while (true) {
+      taken.add(strangers.connect(node(primary)));
+    }
+  }
+
+  @Test
+  void reportsExpiringPassword() throws SQLException {
+    String until =
+        "do $$ begin execute format('alter role actor valid until %L', now() + interval '9 days');"
+            + " end $$";
+    execute(primary, until);
+    assertThat(facts(inspect(primary, "actor", "a"), Kind.PASSWORD_END))
+        .extracting(Fact::name)
+        .containsExactly("actor");
+
+    execute(primary, "alter role actor valid until 'infinity'");
+    assertThat(facts(inspect(primary, "actor", "a"), Kind.PASSWORD_END)).isEmpty();
+  }
+
+  @Test
+  void inspectionWorksWithMonitoringRole() throws SQLException {
+    assertThat(inspect(primary, "watcher", "w").rights())
+        .filteredOn(NodePrivilege::given)
+        .extracting(NodePrivilege::right)
+        .containsExactlyInAnyOrder(
+            "watch", "read-settings", "read-settings-files", "read-access-rules");
+    assertThat(inspect(primary, "actor", "a").rights())
+        .filteredOn(right -> !right.given())
+        .extracting(NodePrivilege::right)
+        .containsExactlyInAnyOrder("end-sessions-of-superusers", "keep-slots", "read-histories");
+  }
+
+  @Test
+  void settingPrivilegesDoNotCountWhenAlterSystemIsOff() throws Exception {
+    Path file = standby.server().dataDirectory().resolve("postgresql.conf");
+    String before = Files.readString(file);
+    try {
+      Files.writeString(file, before + "allow_alter_system = off\n");
+      execute(standby, "select pg_reload_conf()");
+      awaitAnswer(standby, "show allow_alter_system", "off");
+
+      assertThat(inspectBySuperuser(standby).rights())
+          .filteredOn(right -> right.right().startsWith("set-"))
+          .isNotEmpty()
+          .allSatisfy(right -> {
+            assertThat(right.given()).isFalse();
+            assertThat(right.grant()).startsWith("allow_alter_system = on in postgresql.conf");
+          });
+    } finally {
+      Files.writeString(file, before);
+      execute(standby, "select pg_reload_conf()");
+      awaitAnswer(standby, "show allow_alter_system", "on");
+    }
+  }
+
+  private static List<Fact> facts(ServerInspection found, Kind kind) {
+    return found.facts().stream().filter(fact -> fact.kind() == kind).toList();
+  }
+
+  private static ServerInspection inspect(LabNode lab, String user, String password) throws SQLException {
+    try (LabServers.Connections connections = new LabServers.Connections(user, password)) {
+      return connections.withNewConnection(
+          node(lab), PATIENCE, connection -> ReadinessQueries.ask(connection, node(lab)));
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.domain.PatroniStandbyConfig;
+import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.lab.fixture.NodeFixtures;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PatroniRestClientTest implements Inventory {
+  private static final PatroniCluster KNOWN =
+      new PatroniCluster(
+          false,
+          List.of(
+              new Member("n1", "leader", "running", null, false),
+              new Member("n2", "replica", "streaming", null, false)),
+          null);
+
+  private final StandInPatroni patroni = new StandInPatroni("127.0.0.2", 0);
+  private final Cluster cluster = clusterOf(node("n1", 1), node("n2", 2));
+  private @Nullable PatroniApi api =
+      new PatroniApi(false, patroni.port(), "op", null)
+          .withSecret(PatroniApi.secret(List.of("127.0.0.1", "127.0.0.2", "127.0.0.3"), "s:t"));
+  private final PatroniRestClient rest = new PatroniRestClient(this);
+
+  PatroniRestClientTest() throws IOException {}
+
+  /** The first of them is the primary. */
+  private static Cluster clusterOf(Node... nodes) {
+    return new Cluster(
+        new ClusterId(new UUID(0, 100)),
+        "orders",
+        Policy.FASTEST,
+        List.of(nodes),
+        0,
+        nodes[0].id(),
+        false,
+        0);
+  }
+
+  private static Node node(String name, int number) {
+    return node(name, number, "127.0.0." + number);
+  }
+
+  private static Node node(String name, int number, String host) {
+    return NodeFixtures.node(new UUID(0, number), name, "here", new HostPort(host, 5432));
+  }
+
+  @AfterEach
+  void stop() {
+    patroni.close();
+  }
+
+  /** Nobody listens on the first node. */
+  @Test
+  void readsClusterFromAnyMember() throws InterruptedException {
+    PatroniCluster said = rest.status(cluster);
+
+    assertThat(said.silence()).isNull();
+    assertThat(said.paused()).isTrue();
+    assertThat(said.leader()).map(Member::name).contains("n1");
+    assertThat(said.member(cluster.nodes().getLast()))
+        .contains(
+            new Member("n2", "replica", "streaming", new HostPort("127.0.0.2", 5432), true, true));
+  }
+
+  @Test
+  void sendsOperationInDocumentedFormat() throws InterruptedException {
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, cluster.nodes().getLast()))
+        .isEqualTo(new PatroniResponse(true, true, "Successfully switched over to \"n2\""));
+    rest.changeLeader(cluster, DecisionOutcome.FAIL_OVER, KNOWN, cluster.nodes().getLast());
+    rest.pause(cluster, true);
+    rest.pause(cluster, false);
+
+    assertThat(patroni.asked)
+        .containsExactly(
+            "POST /switchover {\"leader\":\"n1\",\"candidate\":\"n2\"}",
+            "POST /failover {\"candidate\":\"n2\"}",
+            "PATCH /config {\"pause\":true}",
+            "PATCH /config {\"pause\":null}");
+  }
+
+  @Test
+  void readsAndPatchesConfiguration() throws InterruptedException {
+    assertThat(rest.config(cluster)).containsEntry("ttl", 30);
+
+    Map<String, @Nullable Object> change =
+        PatroniStandbyConfig.following(new HostPort("n1", 5432)).redirection();
+    assertThat(rest.patchConfig(cluster, cluster.nodes().getLast(), change).done()).isTrue();
+
+    assertThat(patroni.asked)
+        .containsExactly(
+            "PATCH /config {\"standby_cluster\":{\"host\":\"n1\",\"port\":\"5432\",\"primary_slot_name\":null}}");
+  }
+
+  @Test
+  void distinguishesRefusalFromPossiblyStartedOperation() throws InterruptedException {
+    patroni.words = "leader name does not match";
+    patroni.status = 412;
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
+        .isEqualTo(new PatroniResponse(false, false, "leader name does not match"));
+
+    patroni.words = "Switchover failed";
+    patroni.status = 503;
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
+        .isEqualTo(new PatroniResponse(false, true, "Switchover failed"));
+  }
+
+  @Test
+  void explainsMissingCredentials() throws InterruptedException {
+    api = new PatroniApi(false, patroni.port(), null, null);
+
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null).words())
+        .contains("no auth header received", "https://user:password@{host}:8008");
+  }
+
+  /** Whoever may declare a node would be sent the password otherwise. */
+  @Test
+  void withholdsPasswordFromNodeAddedLater() throws InterruptedException {
+    api =
+        new PatroniApi(false, patroni.port(), "op", null)
+            .withSecret(PatroniApi.secret(List.of("127.0.0.1"), "s:t"));
+
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null).done()).isFalse();
+    assertThat(patroni.asked).isEmpty();
+    assertThat(rest.status(cluster).silence()).as("questions need none").isNull();
+  }
+
+  /** When its host is back, its Patroni would have whoever leads by then step down. */
+  @Test
+  void doesNotSendFailoverToFailedPrimary() throws InterruptedException {
+    Cluster lost = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
+
+    PatroniResponse patroniResponse = rest.changeLeader(lost, DecisionOutcome.FAIL_OVER, KNOWN, lost.nodes().getLast());
+
+    assertThat(patroniResponse.begun()).isFalse();
+    assertThat(patroniResponse.words()).startsWith("n3: ").contains("; n1: ").doesNotContain("n2");
+    assertThat(patroni.asked).isEmpty();
+  }
+
+  /** It would carry out later what it was sent meanwhile. */
+  @Test
+  void sendsNoOperationToFrozenHost() throws IOException, InterruptedException {
+    try (ServerSocket still =
+        new ServerSocket(patroni.port(), 1, InetAddress.getByName("127.0.0.3"))) {
+      still.setSoTimeout(1_000);
+      Cluster half = clusterOf(node("n1", 1), node("n3", 3), node("n2", 2));
+
+      PatroniResponse patroniResponse = rest.changeLeader(half, DecisionOutcome.FAIL_OVER, KNOWN, half.nodes().get(1));
+
+      assertThat(patroniResponse.done()).isTrue();
+      try (Socket heard = still.accept()) {
+        heard.setSoTimeout(1_000);
+        assertThat(new String(heard.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+            .startsWith("GET /cluster ")
+            .doesNotContain("POST");
+      }
+    }
+  }
+
+  /** The checks of readiness go on, and so does what they protect. */
+  @Test
+  void treatsInvalidHostAsUnreachable() throws InterruptedException {
+    Cluster odd = clusterOf(node("n1", 1, "pg_1"));
+
+    assertThat(rest.status(odd).silence()).contains("no request can be made to pg_1");
+  }
+
+  @Test
+  void listsEveryNodeWhenNoneResponds() throws InterruptedException {
+    patroni.close();
+
+    assertThat(rest.status(cluster).silence()).contains("n1: cannot connect", "n2: cannot connect");
+  }
+
+  @Override
+  public Optional<PatroniApi> patroni(ClusterId id) {
+    return Optional.ofNullable(api);
+  }
+
+  @Override
+  public List<Region> regions() {
+    return List.of();
+  }
+
+  @Override
+  public List<Cluster> clusters() {
+    return List.of(cluster);
+  }
+
+  @Override
+  public Optional<Cluster> cluster(ClusterId id) {
+    return Optional.of(cluster);
+  }
+
+  @Override
+  public Optional<Cluster> cluster(String name) {
+    return Optional.of(cluster);
+  }
+
+  @Override
+  public Credentials credentials(NodeId node) {
+    throw new AssertionError("nobody signs in here");
+  }
+
+  @Override
+  public void refresh() {}
+
+  @Override
+  public void published(ClusterId id, long term, NodeId primary) {}
+}

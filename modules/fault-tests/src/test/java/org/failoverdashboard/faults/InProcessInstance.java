@@ -1,0 +1,67 @@
+package org.failoverdashboard.faults;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+
+/** An in-process instance with its network, clocks and emitted events. */
+final class InProcessInstance implements AutoCloseable {
+  private final InstanceNetwork network;
+  private final ShiftedTime time = new ShiftedTime();
+  private final List<EmittedEvent> told = new CopyOnWriteArrayList<>();
+  private final String cluster;
+  private final LabInstance labInstance;
+
+  InProcessInstance(LabInstanceSettings settings, InstanceNetwork network, String cluster) {
+    this.network = network;
+    this.cluster = cluster;
+    this.labInstance = new LabInstance(settings, time, event -> told.add(EmittedEvent.of(event))).start();
+  }
+
+  String name() {
+    return labInstance.name();
+  }
+
+  InstanceNetwork network() {
+    return network;
+  }
+
+  ShiftedTime time() {
+    return time;
+  }
+
+  LabInstance observer() {
+    return labInstance;
+  }
+
+  boolean sees() {
+    return labInstance.sees(cluster);
+  }
+
+  ClusterView view() {
+    return labInstance.view(cluster);
+  }
+
+  Diagnosis diagnosis() {
+    return view().diagnosis();
+  }
+
+  Diagnosis.Kind says() {
+    return diagnosis().kind();
+  }
+
+  List<EmittedEvent> told() {
+    return told;
+  }
+
+  void forget() {
+    told.clear();
+  }
+
+  @Override
+  public void close() {
+    labInstance.close();
+    network.close();
+  }
+}

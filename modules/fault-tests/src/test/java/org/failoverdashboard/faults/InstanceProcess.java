@@ -1,0 +1,33 @@
+package org.failoverdashboard.faults;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+
+/** Runs a test instance in a separate JVM, so that it can be killed or suspended. */
+final class InstanceProcess {
+  /** One look at each server does not show that the standbys hold what was confirmed before. */
+  static final String READY = "ready";
+
+  private InstanceProcess() {}
+
+  /** Takes the file of its settings; prints what it tells. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    LabInstanceSettings settings = LabInstanceSettings.read(Path.of(arguments[0]));
+    try (LabInstance labInstance =
+        new LabInstance(
+            settings,
+            new ShiftedTime(),
+            event -> {
+              System.out.println(EmittedEvent.of(event).line());
+              System.out.flush();
+            })) {
+      labInstance.start();
+      while (!labInstance.sees(FaultLab.CLUSTER) || !labInstance.knowsWhatIsHeld(FaultLab.CLUSTER)) {
+        Thread.sleep(20);
+      }
+      System.out.println(READY);
+      new CountDownLatch(1).await();
+    }
+  }
+}

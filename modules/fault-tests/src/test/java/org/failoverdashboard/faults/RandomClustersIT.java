@@ -1,0 +1,37 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Some of the clusters that {@code ./failover bench servers} makes (docs/fault-tests.md). */
+@Tag("slow")
+class RandomClustersIT {
+  private static final int VERSION = 18;
+  private static final int AT_ONCE = 2;
+
+  @TempDir private Path directory;
+
+  /** Three switchovers, one of them past a paused standby, and a crash. */
+  @Test
+  @Timeout(240)
+  void whatChanceMakesKeepsItsPromises() throws Exception {
+    assertThat(ServersBench.run(List.of(61L, 123L, 148L, 181L), VERSION, AT_ONCE, directory))
+        .isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(7_200)
+  void soDoManyMore() throws Exception {
+    List<Long> seeds = LongStream.rangeClosed(1, 200).boxed().toList();
+
+    assertThat(ServersBench.run(seeds, VERSION, AT_ONCE, directory)).isEmpty();
+  }
+}

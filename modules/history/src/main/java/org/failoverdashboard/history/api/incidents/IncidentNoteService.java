@@ -1,0 +1,43 @@
+package org.failoverdashboard.history.api.incidents;
+
+import java.util.UUID;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records notes, acknowledgements and follow-ups of incidents as events. Every method throws {@link
+ * UnknownIncidentException} for an unknown incident, and {@link HistoryUnavailableException} if the
+ * incident cannot be looked up.
+ */
+public interface IncidentNoteService {
+  /**
+   * Adds a note.
+   *
+   * @return its id
+   * @throws InvalidInputException when the text is missing or too long
+   */
+  UUID addNote(UUID incident, @Nullable String text, Actor by);
+
+  /**
+   * Assigns the incident to the actor, replacing any previous assignee.
+   *
+   * @throws InvalidInputException if the incident has ended
+   */
+  void acknowledge(UUID incident, Actor by);
+
+  /**
+   * Adds a follow-up task and returns its ID.
+   *
+   * @throws InvalidInputException listing all invalid fields
+   */
+  UUID addFollowUp(UUID incident, FollowUpForm form, Actor by);
+
+  /**
+   * Completes a follow-up.
+   *
+   * @param how what was done
+   * @throws InvalidInputException if the follow-up is not open or the text is missing
+   */
+  void completeFollowUp(UUID incident, UUID followUp, @Nullable String how, Actor by);
+}

@@ -1,0 +1,48 @@
+package org.failoverdashboard.history.api.moves;
+
+import java.util.List;
+import java.util.Objects;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The expected write outage of a cluster, based on its past incidents.
+ *
+ * @param durationMs the median RTO of recent incidents; null without data
+ * @param reason the basis of the estimate, or why there is none
+ */
+public record OutageEstimate(@Nullable Long durationMs, String reason) {
+
+  /**
+   * Estimates the outage, ignoring incidents that waited for an operator.
+   *
+   * @param failsOver whether the failover is automatic
+   * @param incidents of all clusters
+   */
+  public static OutageEstimate of(String cluster, boolean failsOver, List<Incident> incidents) {
+    if (!failsOver) {
+      return new OutageEstimate(null, "no standby would be promoted without an operator");
+    }
+    List<Long> measured =
+        incidents.stream()
+            .filter(incident -> incident.cluster().equals(cluster))
+            .filter(incident ->
+                incident.phases().stream().noneMatch(it -> it.phase() == IncidentPhase.BLOCKED))
+            .map(Incident::rtoMs)
+            .filter(Objects::nonNull)
+            .sorted()
+            .toList();
+    return measured.isEmpty()
+        ? new OutageEstimate(null, "this cluster has had no failover yet from which to estimate")
+        : new OutageEstimate(median(measured), "the median of " + measured.size() + " measured before");
+  }
+
+  /** Of an even number the mean of the two in the middle. */
+  private static long median(List<Long> sorted) {
+    int middle = sorted.size() / 2;
+    return sorted.size() % 2 == 1
+        ? sorted.get(middle)
+        : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
+  }
+}

@@ -1,0 +1,279 @@
+package org.failoverdashboard.history.api.moves;
+
+import static java.util.stream.Collectors.toMap;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Member;
+import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects region failures by grouping incidents whose primaries failed together in one failure
+ * domain. The result is derived and not stored, because incidents are recorded even across leader
+ * changes and control database outages.
+ */
+public final class RegionFailureDetector {
+  /** Failures this close together belong to one group, as for the circuit breaker. */
+  static final Duration TOGETHER = Duration.ofSeconds(10);
+
+  /** A single failure is covered by its incident report. */
+  private static final int SEVERAL = 2;
+
+  /** How long a suspicion may wait for confirmation or in the failover queue. */
+  private static final Duration PROVED_WITHIN = Duration.ofMinutes(1);
+
+  private static final Actor RULES = Actor.rule("primary-dead");
+
+  private final Map<String, String> failureDomains;
+  private final Map<String, String> standing = new HashMap<>();
+
+  /**
+   * @param clusters supply the primary's region for incidents that did not record it
+   */
+  public RegionFailureDetector(Collection<Region> regions, Collection<Cluster> clusters) {
+    failureDomains = regions.stream().collect(toMap(Region::code, Region::failureDomain));
+    for (Cluster cluster : clusters) {
+      for (Node node : cluster.nodes()) {
+        standing.put(cluster.name() + "/" + node.name(), node.region());
+      }
+    }
+  }
+
+  private record Lost(Incident incident, String region) {}
+
+  /**
+   * One region failure.
+   *
+   * @param incidents all related incidents; without the control database each instance records its
+   *     own
+   */
+  public record Loss(RegionMove move, List<Incident> incidents) {
+    public Loss {
+      incidents = List.copyOf(incidents);
+    }
+  }
+
+  /** The newest first. */
+  public List<Loss> detect(Collection<Incident> incidents, Instant now) {
+    Map<String, List<Lost>> byDomain = new HashMap<>();
+    incidents.stream()
+        .filter(RegionFailureDetector::wasLost)
+        .flatMap(incident -> region(incident).map(region -> new Lost(incident, region)).stream())
+        .sorted(Comparator.comparing(lost -> lost.incident().startedAt()))
+        .forEach(lost ->
+            byDomain
+                .computeIfAbsent(
+                    failureDomains.getOrDefault(lost.region(), lost.region()),
+                    _ -> new ArrayList<>())
+                .add(lost));
+    List<Loss> losses = new ArrayList<>();
+    byDomain.forEach((domain, lost) ->
+        together(lost).stream()
+            .filter(RegionFailureDetector::counts)
+            .map(group -> loss(domain, group, now))
+            .forEach(losses::add));
+    losses.sort(Comparator.comparing((Loss loss) -> loss.move().orderedAt()).reversed());
+    return losses;
+  }
+
+  /** Returns whether the primary failed, which includes drills with an injected fault. */
+  static boolean wasLost(Incident incident) {
+    return switch (incident.kind()) {
+      case FAILOVER -> true;
+      case DRILL -> phase(incident, IncidentPhase.ORDERED).isEmpty();
+      case STALL, SWITCHOVER -> false;
+    };
+  }
+
+  private Optional<String> region(Incident incident) {
+    return Optional.ofNullable(incident.region())
+        .or(() ->
+            Optional.ofNullable(standing.get(incident.cluster() + "/" + incident.oldPrimary())));
+  }
+
+  /**
+   * @param lost in the order in which they were
+   */
+  private static List<List<Lost>> together(List<Lost> lost) {
+    List<List<Lost>> groups = new ArrayList<>();
+    Instant last = Instant.MIN;
+    for (Lost next : lost) {
+      Instant at = next.incident().startedAt();
+      if (groups.isEmpty() || last.plus(TOGETHER).isBefore(at)) {
+        groups.add(new ArrayList<>());
+      }
+      groups.getLast().add(next);
+      last = at;
+    }
+    return groups;
+  }
+
+  /** Several clusters, and more than a suspicion that passed by itself. */
+  private static boolean counts(List<Lost> group) {
+    return group.stream().map(lost -> lost.incident().cluster()).distinct().count() >= SEVERAL
+        && group.stream()
+            .flatMap(lost -> lost.incident().phases().stream())
+            .anyMatch(reached ->
+                reached.phase() != IncidentPhase.SUSPECTED
+                    && reached.phase() != IncidentPhase.RECOVERED);
+  }
+
+  private static Loss loss(String domain, List<Lost> group, Instant now) {
+    List<Incident> incidents = group.stream().map(Lost::incident).toList();
+    Incident first = incidents.getFirst();
+    List<String> regions = group.stream().map(Lost::region).distinct().sorted().toList();
+    List<Member> members =
+        incidents.stream()
+            .collect(
+                toMap(
+                    Incident::cluster,
+                    Function.identity(),
+                    RegionFailureDetector::knowing,
+                    LinkedHashMap::new))
+            .values()
+            .stream()
+            .map(incident -> member(incident, now))
+            .toList();
+    Instant ended =
+        members.stream().anyMatch(member -> member.endedAt() == null)
+            ? null
+            : members.stream()
+                .map(Member::endedAt)
+                .filter(Objects::nonNull)
+                .max(Comparator.naturalOrder())
+                .orElse(first.startedAt());
+    return new Loss(
+        new RegionMove(
+            first.id(),
+            Kind.LOSS,
+            incidents.stream().allMatch(incident -> incident.kind() == Incident.Kind.DRILL),
+            regions.size() == 1 ? regions.getFirst() : domain,
+            regions,
+            first.phases().isEmpty() ? "" : first.phases().getFirst().reason(),
+            RULES,
+            first.startedAt(),
+            Progress.of(ended != null, false, members),
+            false,
+            false,
+            ended,
+            members),
+        incidents);
+  }
+
+  /**
+   * Picks the later of a cluster's two incidents, unless only the earlier one saw the promotion.
+   */
+  private static Incident knowing(Incident before, Incident later) {
+    boolean sameLoss = Objects.equals(before.oldPrimary(), later.oldPrimary());
+    return sameLoss && writable(before) != null && writable(later) == null ? before : later;
+  }
+
+  private static Member member(Incident incident, Instant now) {
+    State state = state(incident, now);
+    // The incident does not name an externally promoted node.
+    String unreplaced = state == State.CAME_BACK ? null : incident.oldPrimary();
+    return new Member(
+        incident.cluster(),
+        state,
+        incident.oldPrimary(),
+        incident.newPrimary() == null ? unreplaced : incident.newPrimary(),
+        null,
+        incident.id(),
+        List.of(incident.id()),
+        incident.startedAt(),
+        endedAt(incident, state),
+        said(incident, state),
+        state == State.MOVED);
+  }
+
+  /** A cluster counts as moved once it accepts writes. */
+  private static State state(Incident incident, Instant now) {
+    if (writable(incident) != null) {
+      return State.MOVED;
+    }
+    return switch (incident.state()) {
+      case RUNNING -> running(incident, now);
+      case BLOCKED -> actsByItself(incident, now) ? State.WAITING : State.LEFT;
+      case CLOSED -> State.LEFT;
+      case RESOLVED -> State.MOVED;
+      case RECOVERED, RESTORED -> State.CAME_BACK;
+    };
+  }
+
+  /** Returns whether the failover is only delayed, as by a cool-down. */
+  private static boolean actsByItself(Incident incident, Instant now) {
+    return incident.actsAt() != null && now.isBefore(incident.actsAt().plus(PROVED_WITHIN));
+  }
+
+  /** Without a witness or candidate, the incident stays a suspicion. */
+  private static State running(Incident incident, Instant now) {
+    if (phase(incident, IncidentPhase.CONFIRMED).isPresent()) {
+      return State.MOVING;
+    }
+    return now.isBefore(incident.startedAt().plus(PROVED_WITHIN)) ? State.WAITING : State.LEFT;
+  }
+
+  private static @Nullable Instant endedAt(Incident incident, State state) {
+    Incident.Phase writable = writable(incident);
+    return switch (state) {
+      case WAITING, MOVING -> null;
+      case LEFT -> leftAt(incident);
+      case MOVED, CAME_BACK -> writable == null ? incident.endedAt() : writable.at();
+    };
+  }
+
+  /** Later events, such as deleting the cluster, do not extend the failure. */
+  private static Instant leftAt(Incident incident) {
+    Instant latest = incident.startedAt().plus(PROVED_WITHIN);
+    return phase(incident, IncidentPhase.BLOCKED)
+        .or(() -> phase(incident, IncidentPhase.CLOSED))
+        .map(Incident.Phase::at)
+        .filter(latest::isAfter)
+        .orElse(latest);
+  }
+
+  /** Returns the reason of the first write, or else of the latest phase. */
+  private static @Nullable String said(Incident incident, State state) {
+    Incident.Phase writable = writable(incident);
+    if (writable != null) {
+      return writable.reason();
+    }
+    if (incident.phases().isEmpty()) {
+      return null;
+    }
+    Incident.Phase last = incident.phases().getLast();
+    // The first symptom does not explain why no failover followed.
+    return state == State.LEFT && last.phase() == IncidentPhase.SUSPECTED
+        ? "no standby was promoted because the failure was not confirmed; first symptom: "
+            + last.reason()
+        : last.reason();
+  }
+
+  private static Incident.@Nullable Phase writable(Incident incident) {
+    return phase(incident, IncidentPhase.WRITABLE).orElse(null);
+  }
+
+  private static Optional<Incident.Phase> phase(Incident incident, IncidentPhase wanted) {
+    return incident.phases().stream().filter(reached -> reached.phase() == wanted).findFirst();
+  }
+}

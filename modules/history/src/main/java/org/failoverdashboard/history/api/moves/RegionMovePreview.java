@@ -1,0 +1,90 @@
+package org.failoverdashboard.history.api.moves;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The dry-run result of a region evacuation or failback.
+ *
+ * @param clusters every affected cluster, movable or not
+ * @param arriving how many primaries each region would gain
+ * @param withoutStandby clusters left without a standby outside the closed regions
+ * @param writesWait clusters left with too few synchronous standbys outside them
+ */
+public record RegionMovePreview(
+    List<Item> clusters,
+    Map<String, Long> arriving,
+    List<String> withoutStandby,
+    List<String> writesWait) {
+  /**
+   * A cluster.
+   *
+   * @param target null when it cannot move
+   * @param bytesAtRisk in bytes of WAL known to be missing; null when it cannot move
+   * @param lossExcluded whether it is proved that nothing acknowledged is lost; null as above
+   * @param estimate how long it would take no writes, from its own switchovers, or from its
+   *     failovers where its primary is lost
+   * @param blockedBy why it cannot move now; null when it can
+   */
+  public record Item(
+      String cluster,
+      String from,
+      @Nullable String target,
+      @Nullable String targetRegion,
+      @Nullable Long bytesAtRisk,
+      @Nullable Boolean lossExcluded,
+      OutageEstimate estimate,
+      @Nullable String blockedBy) {}
+
+  public RegionMovePreview {
+    clusters = List.copyOf(clusters);
+    withoutStandby = List.copyOf(withoutStandby);
+    writesWait = List.copyOf(writesWait);
+  }
+
+  /**
+   * @param incidents of all clusters
+   */
+  public static RegionMovePreview of(List<ClusterMovePreview> foreseen, List<Incident> incidents) {
+    return new RegionMovePreview(
+        foreseen.stream().map(one -> item(one, incidents)).toList(),
+        foreseen.stream()
+            .map(ClusterMovePreview::targetRegion)
+            .filter(Objects::nonNull)
+            .collect(groupingBy(region -> region, TreeMap::new, counting())),
+        foreseen.stream()
+            .filter(one -> one.target() != null && one.standbysLeft() == 0)
+            .map(ClusterMovePreview::cluster)
+            .toList(),
+        foreseen.stream().filter(one -> one.writesWait() != null).map(ClusterMovePreview::cluster).toList());
+  }
+
+  private static Item item(ClusterMovePreview one, List<Incident> incidents) {
+    DataLoss loss = one.loss();
+    List<Incident> alike = incidents.stream().filter(it -> isPlanned(it) != one.lost()).toList();
+    return new Item(
+        one.cluster(),
+        one.from(),
+        one.target(),
+        one.targetRegion(),
+        loss == null ? null : loss.bytes(),
+        loss == null ? null : Boolean.valueOf(loss.isExcluded()),
+        OutageEstimate.of(one.cluster(), one.target() != null, alike),
+        one.blockedBy());
+  }
+
+  /** Returns whether the incident is a switchover, including a drill without a fault. */
+  public static boolean isPlanned(Incident incident) {
+    return incident.kind() == Incident.Kind.SWITCHOVER
+        || incident.kind() == Incident.Kind.DRILL && !RegionFailureDetector.wasLost(incident);
+  }
+}

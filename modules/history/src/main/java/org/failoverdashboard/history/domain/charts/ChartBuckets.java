@@ -1,0 +1,144 @@
+package org.failoverdashboard.history.domain.charts;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.failoverdashboard.history.api.charts.Chart.Band;
+import org.failoverdashboard.history.api.charts.Chart.Point;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Aggregates samples and rollups into time buckets of equal length. Each non-empty bucket becomes a
+ * chart point.
+ */
+public final class ChartBuckets {
+  private final Instant from;
+  private final long stepMs;
+  private final boolean exact;
+  private final TreeMap<Long, Step> steps = new TreeMap<>();
+
+  /**
+   * @param from where the first step begins, by the microsecond as PostgreSQL has it
+   * @param step at least 1 ms
+   * @param level of raw samples alone percentiles are exact; else they are the greatest in a step
+   */
+  public ChartBuckets(Instant from, Duration step, SampleResolution level) {
+    this.from = from.truncatedTo(ChronoUnit.MICROS);
+    this.stepMs = step.toMillis();
+    this.exact = level == SampleResolution.RAW;
+  }
+
+  public Instant from() {
+    return from;
+  }
+
+  /** The step in which this moment lies; the first for a sum that began before it. */
+  public Step at(Instant moment) {
+    long number = Math.max(0, Duration.between(from, moment).toMillis() / stepMs);
+    return steps.computeIfAbsent(number, _ -> new Step(exact));
+  }
+
+  /** In the order of time. */
+  public List<Point> points() {
+    return steps.entrySet().stream()
+        .map(step -> step.getValue().point(from.plusMillis(step.getKey() * stepMs)))
+        .toList();
+  }
+
+  /** What lies in one step. */
+  public static final class Step {
+    private final List<BandSum> bands;
+    private long samples;
+    private long available;
+
+    private Step(boolean exact) {
+      this.bands = Stream.generate(() -> new BandSum(exact)).limit(4).toList();
+    }
+
+    /** So many samples, and in how many of them the node could be used. */
+    public void count(long more, long usable) {
+      samples += more;
+      available += usable;
+    }
+
+    /** Lag in bytes, lag in ms, round trip, rate of WAL: 0 to 3. */
+    public BandSum band(int metric) {
+      return bands.get(metric);
+    }
+
+    private Point point(Instant at) {
+      return new Point(
+          at,
+          samples,
+          available / (double) samples,
+          bands.get(0).band(),
+          bands.get(1).band(),
+          bands.get(2).band(),
+          bands.get(3).band());
+    }
+  }
+
+  /** What the known values of one metric add up to. */
+  public static final class BandSum {
+    private static final double SHARE = 0.95;
+
+    private final boolean exact;
+    private double[] values = {};
+    private long known;
+    private double least = Double.POSITIVE_INFINITY;
+    private double greatest = Double.NEGATIVE_INFINITY;
+    private double sum;
+    private double greatestP95 = Double.NEGATIVE_INFINITY;
+
+    /**
+     * @param exact true: every value comes by itself and is kept for the percentile
+     */
+    BandSum(boolean exact) {
+      this.exact = exact;
+    }
+
+    public void add(double value) {
+      if (exact) {
+        values = known < values.length ? values : Arrays.copyOf(values, values.length * 2 + 1);
+        values[(int) known] = value;
+      }
+      add(1, value, value, value, value);
+    }
+
+    /**
+     * Adds a sum.
+     *
+     * @param count of how many values, at least one
+     * @param total of all of them
+     */
+    public void add(long count, double min, double max, double total, double p95) {
+      known += count;
+      least = Math.min(least, min);
+      greatest = Math.max(greatest, max);
+      sum += total;
+      greatestP95 = Math.max(greatestP95, p95);
+    }
+
+    /** Null when no value was known. */
+    @Nullable Band band() {
+      return known == 0
+          ? null
+          : new Band(least, sum / known, greatest, exact ? percentile() : greatestP95);
+    }
+
+    /** Between the two nearest values, as {@code percentile_cont} of PostgreSQL. */
+    private double percentile() {
+      double[] sorted = Arrays.copyOf(values, (int) known);
+      Arrays.sort(sorted);
+      double rank = SHARE * (sorted.length - 1);
+      double below = sorted[(int) Math.floor(rank)];
+      double above = sorted[(int) Math.ceil(rank)];
+      return below + (rank - Math.floor(rank)) * (above - below);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package org.failoverdashboard.history.domain.charts;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.history.api.charts.Chart.Point;
+import org.failoverdashboard.history.api.charts.ChartService.LagOnset;
+
+/**
+ * Finds when a standby began to lag: after the last minute that stayed entirely within the limit.
+ * Intermittent lag therefore counts as continuous.
+ */
+public final class LagOnsetFinder {
+  /** What is looked through first: most lag is younger. */
+  private static final Duration FIRST = Duration.ofHours(3);
+
+  /** As many minutes as a chart has points. */
+  private static final Duration EACH = Duration.ofDays(3);
+
+  /** A node without samples for this long is no longer monitored. */
+  private static final Duration LATELY = Duration.ofMinutes(3);
+
+  private LagOnsetFinder() {}
+
+  /** The minutes of a node between two moments. */
+  public interface Minutes {
+    List<Point> between(Instant from, Instant to, int points);
+  }
+
+  /**
+   * @param oldest from when on there are minutes
+   */
+  public static Optional<LagOnset> of(Minutes minutes, Instant now, Instant oldest, Duration limit) {
+    Instant to = now;
+    Duration span = FIRST;
+    Instant since = null;
+    while (to.isAfter(oldest)) {
+      Instant from = to.minus(span).truncatedTo(ChronoUnit.MINUTES);
+      int points = Math.toIntExact(Math.ceilDiv(Duration.between(from, to).toSeconds(), 60));
+      for (Point minute : minutes.between(from, to, Math.max(1, points)).reversed()) {
+        if (since == null && minute.at().isBefore(now.minus(LATELY))) {
+          return Optional.empty();
+        }
+        if (isInTime(minute, limit)) {
+          return Optional.ofNullable(since).map(late -> new LagOnset(late, false));
+        }
+        since = minute.lagMs() == null ? since : minute.at();
+      }
+      if (since == null) {
+        return Optional.empty();
+      }
+      to = from;
+      span = EACH;
+    }
+    return Optional.ofNullable(since).map(late -> new LagOnset(late, true));
+  }
+
+  private static boolean isInTime(Point minute, Duration limit) {
+    return minute.lagMs() != null && minute.lagMs().max() <= limit.toMillis();
+  }
+}

@@ -1,0 +1,72 @@
+package org.failoverdashboard.history.domain.charts;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+
+/**
+ * Defines the retention period of each sample resolution and selects the resolution for a query.
+ */
+public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
+  /** Raw samples for a week, minutes for three months, hours for two years. */
+  public static final SampleRetentionPolicy DEFAULT =
+      of(Duration.ofDays(7), Duration.ofDays(90), Duration.ofDays(731));
+
+  /** One answer reads about so many rows at most: tens of milliseconds. */
+  private static final long MOST_ROWS = 25_000;
+
+  public SampleRetentionPolicy {
+    kept = Map.copyOf(kept);
+  }
+
+  public static SampleRetentionPolicy of(Duration raw, Duration minutes, Duration hours) {
+    Map<SampleResolution, Duration> kept = new EnumMap<>(SampleResolution.class);
+    kept.put(SampleResolution.RAW, raw);
+    kept.put(SampleResolution.MINUTE, minutes);
+    kept.put(SampleResolution.HOUR, hours);
+    return new SampleRetentionPolicy(kept);
+  }
+
+  /** How long each level is kept for a cluster whose policy, in days, may ask for longer. */
+  public SampleRetentionPolicy orLonger(int rawDays, int minutesDays, int hoursDays) {
+    Map<SampleResolution, Duration> longer = new EnumMap<>(kept);
+    of(Duration.ofDays(rawDays), Duration.ofDays(minutesDays), Duration.ofDays(hoursDays))
+        .kept()
+        .forEach((level, asked) -> longer.merge(level, asked, SampleRetentionPolicy::longer));
+    return new SampleRetentionPolicy(longer);
+  }
+
+  private static Duration longer(Duration one, Duration other) {
+    return one.compareTo(other) > 0 ? one : other;
+  }
+
+  /** Rows of the level that lie wholly before this moment are dropped. */
+  public Instant keptSince(SampleResolution level, Instant now) {
+    return now.minus(kept.getOrDefault(level, Duration.ZERO));
+  }
+
+  /**
+   * The coarsest level that has a row for every point asked for; a coarser one where finer rows
+   * would be too many to read, or are kept no longer.
+   */
+  public SampleResolution resolutionFor(Instant from, Instant to, int points, Instant now) {
+    Duration range = Duration.between(from, to);
+    for (SampleResolution level : new SampleResolution[] {SampleResolution.HOUR, SampleResolution.MINUTE}) {
+      boolean hasEnough = range.dividedBy(level.width()) >= points;
+      boolean finerIsTooMuch = range.dividedBy(finer(level).width()) > MOST_ROWS;
+      if (hasEnough || finerIsTooMuch || from.isBefore(keptSince(finer(level), now))) {
+        return level;
+      }
+    }
+    return SampleResolution.RAW;
+  }
+
+  private static SampleResolution finer(SampleResolution level) {
+    return switch (level) {
+      case HOUR -> SampleResolution.MINUTE;
+      case MINUTE, RAW -> SampleResolution.RAW;
+    };
+  }
+}

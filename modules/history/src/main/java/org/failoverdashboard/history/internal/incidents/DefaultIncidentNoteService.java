@@ -1,0 +1,150 @@
+package org.failoverdashboard.history.internal.incidents;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.history.api.incidents.FollowUpForm;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentNoteService;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
+import org.failoverdashboard.history.domain.incidents.NoteEvents;
+import org.failoverdashboard.history.internal.events.EventAppender;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** Records incident notes, acknowledgements and follow-ups in the cluster's event stream. */
+public final class DefaultIncidentNoteService implements IncidentNoteService {
+
+  private static final int ATTEMPTS = 10;
+
+  /** Reads all events of an incident. */
+  public interface IncidentEventSource {
+    List<RecordedEvent> of(UUID incident) throws SQLException;
+  }
+
+  private final IncidentService incidentService;
+  private final IncidentEventSource incidentEvents;
+  private final Consumer<DomainEvent> happened;
+  private final EventAppender appender;
+  private final IdGenerator idGenerator;
+  private final Time time;
+
+  public DefaultIncidentNoteService(
+      IncidentService incidentService,
+      IncidentEventSource incidentEventSource,
+      Consumer<DomainEvent> happened,
+      EventAppender appender,
+      IdGenerator idGenerator,
+      Time time) {
+    this.incidentService = incidentService;
+    this.incidentEvents = incidentEventSource;
+    this.happened = happened;
+    this.appender = appender;
+    this.idGenerator = idGenerator;
+    this.time = time;
+  }
+
+  @Override
+  public UUID addNote(UUID incident, @Nullable String text, Actor by) {
+    return emit(incident(incident), NoteEvents.NOTE, by, NoteEvents.text("text", text), Map.of());
+  }
+
+  @Override
+  public void acknowledge(UUID incident, Actor by) {
+    Incident taken = incident(incident);
+    if (taken.endedAt() != null) {
+      throw new InvalidInputException(
+          "id", "refers to an incident that has ended and can no longer be acknowledged");
+    }
+    Incident.Assignee before = taken.holder();
+    if (before == null || !before.by().equals(by)) {
+      String from = before == null ? "" : ", taking over from " + before.by().name();
+      emit(
+          taken,
+          IncidentProjection.TAKEN,
+          by,
+          by.name() + " acknowledged the incident" + from,
+          Map.of());
+    }
+  }
+
+  @Override
+  public UUID addFollowUp(UUID incident, FollowUpForm form, Actor by) {
+    Map<String, Object> payload = NoteEvents.followUp(form);
+    return emit(
+        incident(incident),
+        NoteEvents.FOLLOW_UP,
+        by,
+        NoteEvents.text("what", form.what()),
+        payload);
+  }
+
+  @Override
+  public void completeFollowUp(UUID incident, UUID followUp, @Nullable String how, Actor by) {
+    Incident of = incident(incident);
+    String what = NoteEvents.text("how", how);
+    DomainEvent done =
+        event(of, NoteEvents.DONE, by, what, Map.of("follow_up", followUp.toString()));
+    try {
+      end(followUp, done);
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+  }
+
+  /** Uses optimistic locking, so that only one of two concurrent completions succeeds. */
+  private void end(UUID followUp, DomainEvent done) throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      long seen = appender.version(done.stream());
+      refuseUnlessOpen(Objects.requireNonNull(done.incident()), followUp);
+      try {
+        appender.append(done, seen);
+        return;
+      } catch (StaleVersionException meanwhile) {
+        if (attempt == ATTEMPTS) {
+          throw meanwhile;
+        }
+      }
+    }
+  }
+
+  private void refuseUnlessOpen(UUID incident, UUID followUp) throws SQLException {
+    boolean open =
+        NoteEvents.followUps(incidentEvents.of(incident).stream().map(RecordedEvent::event).toList()).stream()
+            .anyMatch(known -> known.id().equals(followUp) && known.done() == null);
+    if (!open) {
+      throw new InvalidInputException(
+          "follow_up", "must be an open follow-up of the incident, was " + followUp);
+    }
+  }
+
+  private Incident incident(UUID id) {
+    return incidentService.incident(id).orElseThrow(() -> new UnknownIncidentException(id));
+  }
+
+  private UUID emit(
+      Incident incident, String type, Actor by, String reason, Map<String, Object> payload) {
+    DomainEvent event = event(incident, type, by, reason, payload);
+    happened.accept(event);
+    return event.id();
+  }
+
+  private DomainEvent event(
+      Incident incident, String type, Actor by, String reason, Map<String, Object> payload) {
+    String stream = DomainEvent.clusterStream(incident.cluster());
+    return new DomainEvent(
+        idGenerator.next(), stream, type, time.now(), by, incident.id(), reason, payload);
+  }
+}

@@ -1,0 +1,109 @@
+package org.failoverdashboard.history.internal.incidents;
+
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
+import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
+import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.history.internal.events.RecentHistory;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.jspecify.annotations.Nullable;
+
+/** Serves recent incidents from memory and older ones from the store. */
+@Dependent
+public final class JdbcIncidentService implements IncidentService {
+  private final EventReader reader;
+  private final RecentHistory recent;
+
+  @Inject
+  public JdbcIncidentService(EventReader reader, RecentHistory recent) {
+    this.reader = reader;
+    this.recent = recent;
+  }
+
+  @Override
+  public List<Incident> running() {
+    return recent.newestIncidents().stream()
+        .filter(incident -> incident.endedAt() == null)
+        .toList();
+  }
+
+  @Override
+  public List<Incident> recent(int limit) {
+    return recent.newestIncidents().stream().limit(limit).toList();
+  }
+
+  @Override
+  public List<Incident> page(@Nullable UUID before, int limit) {
+    UUID end = end(before);
+    return page(stored(() -> reader.ofIncidentsBefore(end, limit), limit), _ -> true, end, limit);
+  }
+
+  @Override
+  public List<Incident> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
+    UUID end = end(before);
+    Set<String> streams =
+        clusters.stream().map(DomainEvent::clusterStream).collect(Collectors.toUnmodifiableSet());
+    return page(
+        stored(() -> reader.ofIncidentsBefore(streams, end, limit), limit),
+        incident -> clusters.contains(incident.cluster()),
+        end,
+        limit);
+  }
+
+  private static UUID end(@Nullable UUID before) {
+    return before == null ? EventStorePoller.NEWEST : before;
+  }
+
+  private List<Incident> page(
+      List<Incident> stored, Predicate<Incident> wanted, UUID end, int limit) {
+    TreeMap<UUID, Incident> found = new TreeMap<>(IncidentEventCache.NEWEST_FIRST);
+    stored.forEach(incident -> found.put(incident.id(), incident));
+    recent.newestIncidents().stream()
+        .filter(wanted)
+        .forEach(incident -> found.put(incident.id(), incident));
+    return found.tailMap(end, false).values().stream().limit(limit).toList();
+  }
+
+  @Override
+  public Optional<Incident> incident(UUID id) {
+    return recent.incident(id).or(() -> stored(id));
+  }
+
+  /** Reads the events of incidents. */
+  private interface Reading {
+    List<StoredEvent> events() throws SQLException;
+  }
+
+  private static List<Incident> stored(Reading reading, int limit) {
+    IncidentEventCache trails = new IncidentEventCache(limit);
+    try {
+      reading.events().stream().map(event -> event.content().toDomainEvent()).forEach(trails::add);
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+    return trails.newestFirst();
+  }
+
+  private Optional<Incident> stored(UUID id) {
+    try {
+      return IncidentProjection.project(
+          reader.ofIncident(id).stream().map(event -> event.content().toDomainEvent()).toList());
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package org.failoverdashboard.history.internal.incidents;
+
+import jakarta.inject.Inject;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.ReliabilityService;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport;
+import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
+import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
+import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
+import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.history.internal.events.RecentHistory;
+import org.failoverdashboard.regions.api.SingletonBean;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** Computes reliability statistics from stored and in-memory incidents. */
+@SingletonBean
+public final class JdbcReliabilityService implements ReliabilityService {
+  /** Whatever began before that and has not ended is in memory. */
+  private static final Duration LONGEST_INCIDENT = Duration.ofDays(7);
+
+  /** Some 40 events each, which all are in memory at once. */
+  private static final int MOST = 1_000;
+
+  private final EventReader reader;
+  private final RecentHistory recent;
+  private final Inventory inventory;
+  private final Time time;
+
+  @Inject
+  public JdbcReliabilityService(
+      ReplicaRoutingDataSource replica, RecentHistory recent, Inventory inventory, Time time) {
+    this.reader = new EventReader(replica);
+    this.recent = recent;
+    this.inventory = inventory;
+    this.time = time;
+  }
+
+  @Override
+  public ReliabilityReport between(Instant from, Instant to, @Nullable Double objective) {
+    List<Incident> stored = stored(from.minus(LONGEST_INCIDENT), to);
+    Map<UUID, Incident> incidents = new HashMap<>();
+    stored.forEach(incident -> incidents.put(incident.id(), incident));
+    recent.newestIncidents().forEach(incident -> incidents.put(incident.id(), incident));
+    List<Cluster> clusters = inventory.clusters();
+    ReliabilityProjection projection =
+        new ReliabilityProjection(
+            from,
+            to,
+            name -> objective == null ? objective(clusters, name) : objective,
+            time.now());
+    return new ReliabilityReport(
+        from,
+        to,
+        stored.size() < MOST,
+        projection.of(
+            clusters.stream().map(Cluster::name).toList(), List.copyOf(incidents.values())));
+  }
+
+  /** The default's for one that was deleted. */
+  private static double objective(List<Cluster> clusters, String name) {
+    Policy policy =
+        clusters.stream()
+            .filter(cluster -> cluster.name().equals(name))
+            .findFirst()
+            .map(Cluster::policy)
+            .orElse(Policy.DEFAULT);
+    return policy.objectivePercent() / 100;
+  }
+
+  /** One at a time, since each holds that many. */
+  private synchronized List<Incident> stored(Instant from, Instant to) {
+    IncidentEventCache trails = new IncidentEventCache(MOST);
+    try {
+      reader.ofIncidentsBegun(from, to, MOST).stream()
+          .map(event -> event.content().toDomainEvent())
+          .forEach(trails::add);
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+    return trails.newestFirst();
+  }
+}

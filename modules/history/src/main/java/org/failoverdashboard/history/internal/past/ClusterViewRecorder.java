@@ -1,0 +1,70 @@
+package org.failoverdashboard.history.internal.past;
+
+import jakarta.inject.Inject;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.history.domain.past.ViewChangeThrottle;
+import org.failoverdashboard.history.domain.past.ViewEvents;
+import org.failoverdashboard.history.internal.events.EventRecorder;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.SingletonBean;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+
+/** Records changes of this instance's cluster views for point-in-time queries. */
+@SingletonBean
+public final class ClusterViewRecorder {
+  private final ViewChangeThrottle changes;
+  private final EventRecorder recorder;
+  private final LiveClusterViews live;
+  private final Actor observer;
+  private final IdGenerator idGenerator;
+  private final Time time;
+
+  @Inject
+  public ClusterViewRecorder(
+      EventRecorder recorder,
+      LiveClusterViews live,
+      @ConfigProperty(name = "failover.observer") String observer,
+      IdGenerator idGenerator,
+      Time time) {
+    this.changes = new ViewChangeThrottle(time.nanoTime());
+    this.recorder = recorder;
+    this.live = live;
+    this.observer = Actor.observer(observer);
+    this.idGenerator = idGenerator;
+    this.time = time;
+  }
+
+  /** Returns at once. Of one cluster called in the order in which its views were made. */
+  public void changed(ClusterViewChanged changed) {
+    changes.changed(changed.view(), changed.at(), time.nanoTime()).ifPresent(this::record);
+  }
+
+  /** Records what waited, since more changed than may be written at once. */
+  public void catchUp() {
+    Set<ClusterId> watched =
+        live.clusters().stream().map(ClusterView::id).collect(Collectors.toSet());
+    changes.due(watched, time.nanoTime()).forEach(this::record);
+  }
+
+  private void record(ViewChangeThrottle.Seen seen) {
+    ClusterView view = seen.view();
+    recorder.record(
+        new DomainEvent(
+            idGenerator.next(),
+            DomainEvent.viewStream(view.name()),
+            ViewEvents.TYPE,
+            seen.at(),
+            observer,
+            null,
+            view.diagnosis().evidence(),
+            ViewEvents.payload(view)));
+  }
+}

@@ -1,0 +1,47 @@
+package org.failoverdashboard.history.internal.past;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+
+/** Limits concurrent memory-intensive history queries, so that they cannot starve a failover. */
+public final class HistoryQueryLimiter {
+  private final Semaphore free;
+  private final Duration patience;
+
+  /**
+   * @param permits how many may at a time
+   * @param patience how long one waits for a place
+   */
+  public HistoryQueryLimiter(int permits, Duration patience) {
+    this.free = new Semaphore(permits, true);
+    this.patience = patience;
+  }
+
+  /**
+   * Does it as soon as there is a place.
+   *
+   * @throws HistoryUnavailableException when there was none in time
+   */
+  public <T> T with(Supplier<T> work) {
+    take();
+    try {
+      return work.get();
+    } finally {
+      free.release();
+    }
+  }
+
+  private void take() {
+    try {
+      if (free.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new HistoryUnavailableException("Too many history queries are running. Try again later.");
+  }
+}

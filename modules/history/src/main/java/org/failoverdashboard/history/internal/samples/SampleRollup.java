@@ -1,0 +1,116 @@
+package org.failoverdashboard.history.internal.samples;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.regions.api.postgres.Sql;
+
+/**
+ * Aggregates raw samples into minute and hour rollups. Several instances may run it concurrently.
+ *
+ * <p>A bucket's marker is locked before its samples are read and deleted in the same transaction.
+ * Sample writers lock the same marker, so their samples are either included or make the bucket due
+ * again.
+ *
+ * <p>A rollup is replaced only by one with at least as many samples. Late samples from a journal
+ * therefore cannot overwrite a rollup whose raw samples have expired.
+ */
+public final class SampleRollup {
+  /** Samples of a bucket may come so much later than its end, by the server's clock. */
+  private static final String GRACE = "15 seconds";
+
+  private static final String SUMS =
+      "samples, available, commit_ms_p95, "
+          + each("%1$s_n, %1$s_min, %1$s_max, %1$s_mean, %1$s_p50, %1$s_p95, %1$s_p99");
+
+  private static final String SUM =
+      "insert into %s as kept (at, series, "
+          + SUMS
+          + """
+          ) select ?::timestamptz, series, count(*), count(*) filter (where available),
+          percentile_cont(0.95) within group (order by commit_ms),\
+          """
+          + each(
+              """
+              count(%1$s), min(%1$s), max(%1$s), avg(%1$s),
+              percentile_cont(0.5) within group (order by %1$s),
+              percentile_cont(0.95) within group (order by %1$s),
+              percentile_cont(0.99) within group (order by %1$s)\
+              """)
+          + " from sample where at >= ? and at < ? group by series"
+          + " on conflict (series, at) do update set ("
+          + SUMS
+          + ") = row (excluded.samples, excluded.available, excluded.commit_ms_p95, "
+          + each(
+              """
+              excluded.%1$s_n, excluded.%1$s_min, excluded.%1$s_max, excluded.%1$s_mean,
+              excluded.%1$s_p50, excluded.%1$s_p95, excluded.%1$s_p99\
+              """)
+          + ") where excluded.samples >= kept.samples";
+
+  private final DataSource control;
+
+  public SampleRollup(DataSource control) {
+    this.control = control;
+  }
+
+  /** Adds up what is due, one bucket a transaction, the oldest first. */
+  public int all(int limit) throws SQLException {
+    int done = 0;
+    while (done < limit && next(SampleResolution.MINUTE)) {
+      done++;
+    }
+    while (done < limit && next(SampleResolution.HOUR)) {
+      done++;
+    }
+    return done;
+  }
+
+  /** Whether there was one. */
+  private boolean next(SampleResolution level) throws SQLException {
+    try (Connection connection = control.getConnection()) {
+      connection.setAutoCommit(false);
+      try {
+        Optional<Instant> due = claim(connection, level);
+        if (due.isPresent()) {
+          Instant at = due.get();
+          SamplePartitions.make(connection, level, at, at);
+          Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
+        }
+        connection.commit();
+        return due.isPresent();
+      } catch (SQLException | RuntimeException e) {
+        connection.rollback();
+        throw e;
+      }
+    }
+  }
+
+  private static Optional<Instant> claim(Connection connection, SampleResolution level)
+      throws SQLException {
+    String sql =
+        """
+        delete from sample_due
+         where (level, at) = (select level, at from sample_due
+                               where level = ? and at < clock_timestamp() - ?::interval - interval '%s'
+                               order by at limit 1 for update skip locked)
+        returning at\
+        """
+            .formatted(GRACE);
+    String name = level == SampleResolution.HOUR ? "hour" : "minute";
+    String width = level.width().toSeconds() + " seconds";
+    return Optional.ofNullable(
+        Sql.first(connection, sql, row -> Sql.instant(row, "at"), name, width));
+  }
+
+  private static String each(String sqlOfMetric) {
+    return Stream.of("lag_bytes", "lag_ms", "latency_ms", "wal_rate")
+        .map(sqlOfMetric::formatted)
+        .collect(Collectors.joining(",\n"));
+  }
+}

@@ -1,0 +1,209 @@
+package org.failoverdashboard.lab;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.lab.control.LabControlFile;
+import org.failoverdashboard.lab.control.LabControlServer;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs Failover Dashboard against a lab, for the demo, tests and benchmarks. {@link #start} runs
+ * all startup steps; a caller that shows progress can run them individually.
+ */
+public final class LabDashboard implements AutoCloseable {
+  private static final Duration HEALTHY_LIMIT = Duration.ofSeconds(90);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final Options options;
+  private final Time time;
+  private final DashboardServer dashboardServer;
+  private final DashboardClient client;
+  private @Nullable Lab lab;
+  private @Nullable LabControlServer control;
+
+  /**
+   * How to run them.
+   *
+   * @param repository whose build is run
+   * @param directory for everything, empty at the start
+   * @param environment of the program
+   */
+  public record Options(
+      Path repository,
+      Path directory,
+      int httpPort,
+      int httpsPort,
+      Map<String, String> environment) {
+    public Options {
+      environment = Map.copyOf(environment);
+    }
+
+    /**
+     * The program as people run it, on ports that nobody has: for benchmarks.
+     *
+     * @param variables of which {@code FAILOVER_TUNING} alone counts
+     */
+    public static Options onFreePorts(
+        Path repository, Path directory, Map<String, String> variables) {
+      Map<String, String> tuning =
+          Map.of(LibertyServer.TUNING, variables.getOrDefault(LibertyServer.TUNING, ""));
+      PortAllocator ports = PortAllocator.shared();
+      return new Options(repository, directory, ports.next(), ports.next(), tuning);
+    }
+  }
+
+  private LabDashboard(Options options, Time time) {
+    this.options = options;
+    this.time = time;
+    Map<String, String> environment = new HashMap<>(options.environment());
+    environment.put(
+        "FAILOVER_REJOIN_COMMAND",
+        RejoinScript.install(options.directory(), options.directory().resolve("liberty")));
+    environment.put("FAILOVER_LAB_CONTROL", LabControlFile.in(options.directory()).toString());
+    this.dashboardServer =
+        DashboardServer.start(
+            new DashboardServerSettings(
+                options.repository(),
+                options.directory(),
+                options.httpPort(),
+                options.httpsPort(),
+                environment,
+                false),
+            time);
+    this.client = DashboardClient.of(dashboardServer);
+  }
+
+  /** Starts the program; it comes up in the background. */
+  public static LabDashboard starting(Options options, Time time) {
+    return new LabDashboard(options, time);
+  }
+
+  /** All the steps: returns when the program shows every cluster as healthy. */
+  public static LabDashboard start(
+      Options options, List<LabSpec> specs, UnaryOperator<InventoryForm> inventory, Time time) {
+    LabDashboard started = starting(options, time);
+    try {
+      started.startLab(specs);
+      started.awaitReady();
+      started.importInventory(inventory);
+      started.awaitHealthy();
+      return started;
+    } catch (RuntimeException e) {
+      started.close();
+      throw e;
+    }
+  }
+
+  /** Starts the clusters, and the control through which nodes are killed and brought back. */
+  public Lab startLab(List<LabSpec> specs) {
+    List<LabCluster> clusters = new ArrayList<>();
+    try {
+      for (LabSpec spec : specs) {
+        clusters.add(LabCluster.start(spec, time));
+      }
+    } catch (RuntimeException e) {
+      clusters.forEach(LabCluster::close);
+      throw e;
+    }
+    Lab started = new Lab(clusters, time);
+    lab = started;
+    control = LabControlServer.start(started, options.directory(), time);
+    return started;
+  }
+
+  public void awaitReady() {
+    dashboardServer.awaitReady();
+  }
+
+  /** Makes the program watch the lab's clusters. */
+  public void importInventory(UnaryOperator<InventoryForm> change) {
+    InventoryForm inventory = change.apply(DemoTopology.inventory(lab().clusters()));
+    client.postYaml("/api/v1/inventory/import?dry_run=false", DemoTopology.yaml(inventory));
+  }
+
+  /**
+   * Returns when the program says that every cluster has a primary and all standbys stream.
+   *
+   * @throws LabException with what it says instead, when that takes too long
+   */
+  public void awaitHealthy() {
+    long limit = time.nanoTime() + HEALTHY_LIMIT.toNanos();
+    for (LabCluster cluster : lab().clusters()) {
+      while (!isHealthy(cluster)) {
+        if (time.nanoTime() - limit > 0) {
+          throw new LabException(
+              "Cluster " + cluster.name() + " did not become healthy in time: " + status(cluster));
+        }
+        pause();
+      }
+    }
+  }
+
+  /** What the program says of the cluster now; a missing node when it does not know it. */
+  public JsonNode status(LabCluster cluster) {
+    for (JsonNode known : client.get("/api/v1/status").path("clusters")) {
+      if (known.path("name").asText().equals(cluster.name())) {
+        return known;
+      }
+    }
+    return MissingNode.getInstance();
+  }
+
+  public DashboardServer program() {
+    return dashboardServer;
+  }
+
+  public DashboardClient client() {
+    return client;
+  }
+
+  /**
+   * The lab.
+   *
+   * @throws IllegalStateException before it was started
+   */
+  public Lab lab() {
+    if (lab == null) {
+      throw new IllegalStateException("the lab was not started");
+    }
+    return lab;
+  }
+
+  /** Ends everything at once; nothing in it is meant to last. */
+  @Override
+  public void close() {
+    dashboardServer.kill();
+    if (control != null) {
+      control.close();
+    }
+    if (lab != null) {
+      lab.close();
+    }
+  }
+
+  private boolean isHealthy(LabCluster cluster) {
+    return status(cluster).path("diagnosis").path("kind").asText().equals("HEALTHY");
+  }
+
+  private void pause() {
+    try {
+      time.sleep(POLL);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LabException("Interrupted while the clusters came up", e);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package org.failoverdashboard.lab;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * Simulates a stalled WAL disk: commits hang while reads succeed.
+ *
+ * <p>A backend is stopped during {@code commit_delay}, while it holds the WAL write lock
+ * (PostgreSQL manual, 28.5 and 19.5.1). Only that session has the delay; otherwise another writer
+ * could hold the lock instead.
+ */
+public final class StalledDisk implements AutoCloseable {
+  private static final int ATTEMPTS = 20;
+  private static final Duration UNTIL_IN_THE_DELAY = Duration.ofMillis(30);
+  private static final int PATIENCE_MS = 700;
+  private static final String COMMIT = "SELECT pg_logical_emit_message(true, 'lab', 'wedge')";
+
+  private final Connection session;
+  private final ProcessHandle backend;
+
+  private StalledDisk(Connection session, ProcessHandle backend) {
+    this.session = session;
+    this.backend = backend;
+  }
+
+  /**
+   * Wedges the disk of a primary until this is closed or the server is killed.
+   *
+   * @throws LabException when commits go on all the same
+   */
+  public static StalledDisk under(LabNode primary, Time time) {
+    PostgresServer server = primary.server();
+    try {
+      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        StalledDisk wedged = stopOneThatFlushes(server, time);
+        if (!commits(server)) {
+          return wedged;
+        }
+        wedged.close();
+      }
+    } catch (SQLException e) {
+      throw new LabException("Cannot stall the disk of " + primary.name(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new LabException("The disk of " + primary.name() + " did not stall.");
+  }
+
+  private static StalledDisk stopOneThatFlushes(PostgresServer server, Time time)
+      throws SQLException, InterruptedException {
+    Connection session = server.connect("postgres");
+    ProcessHandle backend = ProcessHandle.of(backend(session)).orElseThrow();
+    Sql.execute(
+        session,
+        "SET synchronous_commit = local",
+        "SET commit_delay = 100000",
+        "SET commit_siblings = 0");
+    Thread.ofVirtual().start(() -> commitForEver(session));
+    time.sleep(UNTIL_IN_THE_DELAY);
+    Signal.STOP.sendTo(backend);
+    return new StalledDisk(session, backend);
+  }
+
+  private static void commitForEver(Connection session) {
+    try (Statement statement = session.createStatement()) {
+      while (true) {
+        statement.execute(COMMIT);
+      }
+    } catch (SQLException closed) {
+      // The end of it.
+    }
+  }
+
+  private static boolean commits(PostgresServer server) throws SQLException {
+    try (Connection connection = server.connect("postgres");
+        Statement statement = connection.createStatement()) {
+      statement.execute("SET synchronous_commit = local");
+      connection.setNetworkTimeout(Runnable::run, PATIENCE_MS);
+      statement.execute(COMMIT);
+      return true;
+    } catch (SQLException hangs) {
+      return false;
+    }
+  }
+
+  private static long backend(Connection session) throws SQLException {
+    return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
+  }
+
+  /** The disk answers again, and what hung goes on; does nothing for a server that has ended. */
+  @Override
+  public void close() {
+    if (backend.isAlive()) {
+      Signal.CONT.sendTo(backend);
+    }
+    try {
+      session.abort(Runnable::run);
+    } catch (SQLException e) {
+      throw new LabException("The session that stalled the disk did not end", e);
+    }
+  }
+}

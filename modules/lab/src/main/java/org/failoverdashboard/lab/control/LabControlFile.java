@@ -1,0 +1,54 @@
+package org.failoverdashboard.lab.control;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Properties;
+import org.failoverdashboard.lab.LabException;
+
+/**
+ * Stores the port and token of the lab's control API in {@code lab-control.properties}, readable
+ * only by its owner.
+ */
+public record LabControlFile(int port, String token) {
+  private static final String NAME = "lab-control.properties";
+
+  public static Path in(Path directory) {
+    return directory.toAbsolutePath().resolve(NAME);
+  }
+
+  void write(Path directory) throws IOException {
+    Path beside =
+        Files.createTempFile(
+            directory,
+            NAME,
+            ".new",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(beside, "port=%d%ntoken=%s%n".formatted(port, token));
+    Files.move(beside, directory.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  static LabControlFile read(Path directory) throws IOException {
+    Path file = directory.resolve(NAME);
+    if (!Files.exists(file)) {
+      throw new LabException(
+          "No lab is running here (there is no " + file + "): start ./failover demo.");
+    }
+    Properties properties = new Properties();
+    properties.load(new StringReader(Files.readString(file)));
+    return new LabControlFile(
+        Integer.parseInt(properties.getProperty("port")), properties.getProperty("token"));
+  }
+
+  static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(NAME));
+  }
+
+  @Override
+  public String toString() {
+    return "LabControlFile[port=" + port + "]";
+  }
+}

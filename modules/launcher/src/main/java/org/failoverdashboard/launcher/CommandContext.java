@@ -1,0 +1,116 @@
+package org.failoverdashboard.launcher;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * The context of a command: installation directory, settings, clock and console.
+ *
+ * @param repository the source checkout or the unpacked release
+ * @param variables the environment variables, merged with the other {@link SettingsLoader} sources
+ */
+public record CommandContext(
+    Path repository, Map<String, String> variables, Time time, CliConsole console) {
+
+  public static CommandContext ofProcess() {
+    return ofProcess(List.of(), false);
+  }
+
+  /**
+   * @param arguments may name the data directory, which holds the settings saved in Admin Center
+   * @param anybodys whether the command may skip settings files that this user cannot read
+   */
+  static CommandContext ofProcess(List<String> arguments, boolean anybodys) {
+    Time time = new SystemTime();
+    Path repository =
+        Path.of(System.getProperty("failover.repository", ".")).toAbsolutePath().normalize();
+    Map<String, String> variables = SettingsLoader.of(repository, System.getenv(), arguments, anybodys);
+    return new CommandContext(repository, variables, time, new CliConsole(System.out, time));
+  }
+
+  /** Rejects invalid settings and warns about ignored ones. */
+  void check() {
+    SettingsLoader.check(variables);
+    SettingsLoader.ignoredSettingWarnings(variables).forEach(each -> console.print("WARNING: " + each));
+  }
+
+  /** Warns about unusable listen addresses. Monitoring runs regardless. */
+  void warnOfAddresses() {
+    Stream.of("http", "https")
+        .flatMap(scheme -> LibertyServer.nonLocalAddressWarning(scheme, variables).stream())
+        .forEach(each -> console.print("WARNING: " + each));
+  }
+
+  public void pause(Duration duration) {
+    try {
+      time.sleep(duration);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LauncherException("Interrupted while waiting", e);
+    }
+  }
+
+  /** Polls a condition and returns whether it became true before the timeout. */
+  public boolean await(Duration atMost, Duration pause, BooleanSupplier happened) {
+    long limit = time.nanoTime() + atMost.toNanos();
+    while (!happened.getAsBoolean()) {
+      if (time.nanoTime() - limit > 0) {
+        return false;
+      }
+      pause(pause);
+    }
+    return true;
+  }
+
+  int httpPort() {
+    return port("FAILOVER_HTTP_PORT", 9080);
+  }
+
+  int httpsPort() {
+    return port("FAILOVER_HTTPS_PORT", 9443);
+  }
+
+  /** Returns the plain HTTP address of the dashboard. */
+  public URI http() {
+    return LibertyServer.uri("http", variables, httpPort());
+  }
+
+  URI https() {
+    return LibertyServer.uri("https", variables, httpsPort());
+  }
+
+  /** Returns the environment variables to pass to the dashboard process. */
+  Map<String, String> serverVariables() {
+    Map<String, String> all = new HashMap<>(variables);
+    all.keySet().removeIf(name -> !name.startsWith("FAILOVER_") && !name.startsWith("OTEL_"));
+    // As in the configuration file, an empty value means unset.
+    all.values().removeIf(String::isBlank);
+    all.putIfAbsent("FAILOVER_CONF", repository.resolve("conf").toString());
+    // Repeats the warnings in the server log.
+    all.put("FAILOVER_UNREAD_SETTINGS", String.join("\n", SettingsLoader.ignoredSettingWarnings(variables)));
+    return all;
+  }
+
+  private int port(String variable, int otherwise) {
+    String given = variables.getOrDefault(variable, "").strip();
+    String value = given.isEmpty() ? Integer.toString(otherwise) : given;
+    try {
+      int port = Integer.parseInt(value);
+      if (port > 0 && port < 65_536) {
+        return port;
+      }
+    } catch (NumberFormatException notANumber) {
+      // Reported below.
+    }
+    throw new LauncherException(variable + " is not a port between 1 and 65535: " + value);
+  }
+}

@@ -1,0 +1,109 @@
+package org.failoverdashboard.launcher;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.lab.DemoTopology;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.network.RegionLatency;
+
+/** Implements {@code ./failover demo}, which starts and monitors two clusters in six regions. */
+final class DemoCommand {
+  private static final Duration WRITE_EVERY = Duration.ofMillis(100);
+  private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(2);
+
+  private DemoCommand() {}
+
+  static void run(List<String> arguments, CommandContext commandContext) {
+    if (arguments.equals(List.of("status"))) {
+      DemoStatusCommand.run(commandContext);
+      return;
+    }
+    if (!CliArguments.parse(arguments, Set.of()).words().isEmpty()) {
+      throw new LauncherException("Usage: ./failover demo [status]");
+    }
+    Path directory = directory(commandContext);
+    StateDirectory.lockAndClear(directory, "The demo");
+    LabDashboard demo =
+        LabDashboard.starting(
+            new LabDashboard.Options(
+                commandContext.repository(),
+                directory,
+                commandContext.httpPort(),
+                commandContext.httpsPort(),
+                forwardedSettings(commandContext)),
+            commandContext.time());
+    ShutdownHook.register("end-demo", demo::close);
+    bringUp(demo, directory, commandContext.console());
+    printInstructions(demo, commandContext);
+    ShutdownHook.await();
+  }
+
+  static Path directory(CommandContext commandContext) {
+    return StateDirectory.of(commandContext.repository(), "demo");
+  }
+
+  /** Returns the few user settings that also apply to the demo. */
+  private static Map<String, String> forwardedSettings(CommandContext commandContext) {
+    Map<String, String> told = new HashMap<>(commandContext.variables());
+    told.keySet().retainAll(Set.of("FAILOVER_HTTP_HOST", "FAILOVER_HTTPS_HOST"));
+    told.put("FAILOVER_METRICS_PASSWORD", metricsPassword(commandContext));
+    return told;
+  }
+
+  /** Stored outside the demo directory, so that a Prometheus configuration survives restarts. */
+  private static String metricsPassword(CommandContext commandContext) {
+    return commandContext
+        .variables()
+        .getOrDefault(
+            "FAILOVER_METRICS_PASSWORD",
+            InstallationSecrets.in(StateDirectory.of(commandContext.repository(), "demo-metrics"))
+                .passwordOf("metrics"));
+  }
+
+  private static void bringUp(LabDashboard demo, Path directory, CliConsole console) {
+    console.step(
+        "Starting two PostgreSQL clusters, seven servers",
+        () ->
+            demo.startLab(
+                List.of(DemoTopology.orders(directory), DemoTopology.catalog(directory))));
+    for (LabCluster cluster : demo.lab().clusters()) {
+      RegionLatency.apply(cluster, DemoTopology.OBSERVER_REGION);
+    }
+    demo.lab().startWriters(WRITE_EVERY, WRITER_TIMEOUT);
+    console.step("Starting Failover Dashboard in Open Liberty", demo::awaitReady);
+    console.step("Registering the clusters", () -> demo.importInventory(UnaryOperator.identity()));
+    console.step("Waiting for all standbys to stream", demo::awaitHealthy);
+  }
+
+  private static void printInstructions(LabDashboard demo, CommandContext commandContext) {
+    CliConsole console = commandContext.console();
+    URI page = demo.program().uri();
+    console.print("");
+    console.print(DemoStatusCommand.table(demo.lab().status()));
+    console.print(
+        """
+        Open %s and sign in: user admin, password %s
+
+        Then kill the primary of orders and watch the failover:  kill -9 %s
+        (its process id changes with every failover: ./failover demo status shows it)
+
+        Prometheus metrics:  curl -k -u metrics:%s %s/metrics
+
+        Ctrl-C stops the demo and everything it started.
+        """
+            .formatted(
+                page,
+                demo.program().adminPassword(),
+                DemoStatusCommand.primaryPid(demo.lab().status()),
+                demo.program().metricsPassword(),
+                commandContext.https()));
+  }
+}

@@ -1,0 +1,63 @@
+package org.failoverdashboard.launcher;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.LibertySettings;
+import org.failoverdashboard.embedded.Platform;
+
+/**
+ * Implements {@code ./failover serve}, which replaces this process with the dashboard server, for
+ * containers and services. The control database and Redis are external and may be unavailable at
+ * startup.
+ */
+final class ServeCommand {
+  /** Required because the defaults of {@code start} cannot be shared between instances. */
+  private static final Map<String, String> NEEDED = new LinkedHashMap<>();
+
+  static {
+    NEEDED.put("FAILOVER_DB_HOST", "the host of the control database");
+    NEEDED.put("FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
+    NEEDED.put(
+        "FAILOVER_SECRET_KEY",
+        "the key that all instances share. Generate one with: openssl rand -base64 32");
+  }
+
+  private ServeCommand() {}
+
+  static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("data"));
+    if (!parsed.words().isEmpty()) {
+      throw new LauncherException("Usage: ./failover serve [--data DIR]");
+    }
+    commandContext.check();
+    Map<String, String> given = commandContext.serverVariables();
+    NEEDED.forEach((name, what) -> {
+      if (given.getOrDefault(name, "").isBlank()) {
+        throw new LauncherException("Set " + name + " to " + what + ".");
+      }
+    });
+    Path data = StartCommand.dataDirectory(parsed, commandContext);
+    StateDirectory.lock(
+        data,
+        "Failover Dashboard",
+        () -> LibertyServer.checkPorts(given, commandContext.httpPort(), commandContext.httpsPort()));
+    commandContext.warnOfAddresses();
+    Map<String, String> variables = new HashMap<>();
+    variables.put("FAILOVER_OBSERVER", Platform.hostName());
+    variables.put("FAILOVER_HISTORY_JOURNAL", data.resolve("journal").toString());
+    variables.putAll(given);
+    LibertySettings settings =
+        LibertySettings.ofBuild(
+                commandContext.repository(),
+                data.resolve("liberty"),
+                commandContext.httpPort(),
+                commandContext.httpsPort())
+            .with(variables);
+    new LibertyServer(settings, commandContext.time()).replaceThisProcess();
+  }
+}

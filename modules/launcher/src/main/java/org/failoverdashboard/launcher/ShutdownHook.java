@@ -1,0 +1,36 @@
+package org.failoverdashboard.launcher;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.failoverdashboard.embedded.ChildProcess;
+
+/** Runs cleanup once when the JVM receives Ctrl-C or a termination signal. */
+public final class ShutdownHook {
+  private static final AtomicBoolean BEGUN = new AtomicBoolean();
+
+  private ShutdownHook() {}
+
+  /** Registers a cleanup task. */
+  public static void register(String name, Runnable close) {
+    ChildProcess.onShutdown(
+        name,
+        () -> {
+          BEGUN.set(true);
+          close.run();
+        });
+  }
+
+  /** Whether shutdown has started. */
+  static boolean hasBegun() {
+    return BEGUN.get();
+  }
+
+  /** Blocks until the process is terminated. */
+  static void await() {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package org.failoverdashboard.launcher;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.events.HashChainCheckpoint;
+import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
+import org.flywaydb.core.Flyway;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@code ./failover verify-history}, which verifies the event hash chains and compares
+ * the inventory with its events.
+ */
+final class VerifyHistoryCommand {
+  private static final int RETRIES = 5;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private VerifyHistoryCommand() {}
+
+  static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("data", "ends"));
+    if (!parsed.words().isEmpty()) {
+      throw new LauncherException("Usage: ./failover verify-history [--data DIR] [--ends ENDS]");
+    }
+    HashChainCheckpoint known = parsed.options().containsKey("ends") ? ends(parsed.option("ends", "")) : null;
+    Path data = StartCommand.dataDirectory(parsed, commandContext);
+    try (ControlDatabaseHandle control =
+        ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+      verify(control, known, commandContext);
+    }
+  }
+
+  private static HashChainCheckpoint ends(String text) {
+    return HashChainCheckpoint.parse(text)
+        .orElseThrow(() ->
+            new LauncherException(
+                "--ends must be a checkpoint printed by verify-history (a position, a"
+                    + " colon and 64 hexadecimal digits), not "
+                    + text));
+  }
+
+  private static void verify(
+      ControlDatabaseHandle control, @Nullable HashChainCheckpoint known, CommandContext commandContext) {
+    CliConsole console = commandContext.console();
+    HashChainReport now = walk(control, null);
+    console.print(
+        "%,d events in %,d streams, up to position %d"
+            .formatted(now.events(), now.streams(), now.ends().position()));
+    if (now.retired() > 0) {
+      console.print(
+          "%,d earlier events were deleted by retention, as recorded in the stream \"retention\""
+              .formatted(now.retired()));
+    }
+    InvalidEvent first = now.first();
+    if (first != null) {
+      throw new LauncherException(broken(now, first));
+    }
+    if (known != null) {
+      compare(known, walk(control, known.position()));
+      console.print("The history up to position " + known.position() + " matches --ends.");
+    }
+    if (Flyway.configure().dataSource(control.dataSource()).load().info().pending().length > 0) {
+      console.print(
+          "The inventory was not compared with its events because the schema is from an"
+              + " earlier release. Start this release, then run the command again.");
+    } else {
+      Difference difference = proof(control, commandContext).first();
+      if (difference != null) {
+        throw new LauncherException(different(difference));
+      }
+      console.print("Regions, clusters and nodes match their events.");
+    }
+    console.print(
+        "Every hash chain is intact. Store this checkpoint elsewhere for use with --ends:\n"
+            + now.ends());
+  }
+
+  private static String different(Difference first) {
+    return """
+    The inventory does not match its events. Its tables were changed directly, or by
+    a version that did not record every change. The first difference:
+      %s is %s but was recorded as %s\
+    """
+        .formatted(
+            first.path(),
+            Objects.requireNonNullElse(first.stored(), "absent"),
+            Objects.requireNonNullElse(first.told(), "absent"));
+  }
+
+  private static String broken(HashChainReport report, InvalidEvent first) {
+    return """
+    The history was changed. The first broken event:
+      position %d, stream %s, version %d
+      %s
+    Streams with a broken event: %d of %d. Each is intact before its broken event; nothing after it is verified.\
+    """
+        .formatted(
+            first.position(),
+            first.stream(),
+            first.version(),
+            first.reason(),
+            report.brokenStreams(),
+            report.streams());
+  }
+
+  private static void compare(HashChainCheckpoint known, HashChainReport then) {
+    if (then.unknownEnds() > 0) {
+      throw new LauncherException(
+          """
+          Every chain is intact, but --ends is too old to compare. For %,d streams, retention
+          has deleted the last event up to position %d. Use a newer checkpoint.\
+          """
+              .formatted(then.unknownEnds(), known.position()));
+    }
+    HashChainCheckpoint found = then.ends();
+    if (!known.equals(found)) {
+      throw new LauncherException(
+          """
+          The history was changed: every chain is intact, but the checkpoint at position %d
+          does not match --ends. Events were removed from the end of a stream, or a whole
+          stream was rewritten.
+            known %s
+            found %s\
+          """
+              .formatted(known.position(), known, found));
+    }
+  }
+
+  private static HashChainReport walk(ControlDatabaseHandle control, @Nullable Long until) {
+    try {
+      return StandaloneHistory.verify(control.dataSource(), until);
+    } catch (SQLException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /** Retries on a difference, because a failover records its event just after its change. */
+  private static InventoryVerification proof(ControlDatabaseHandle control, CommandContext commandContext) {
+    try {
+      InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
+      for (int again = 0; again < RETRIES && !proof.consistent(); again++) {
+        commandContext.pause(RETRY_DELAY);
+        proof = StandaloneHistory.verifyInventory(control.dataSource());
+      }
+      return proof;
+    } catch (SQLException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static LauncherException unreadable(SQLException e) {
+    return new LauncherException(
+        "The history cannot be read from the control database: " + e.getMessage(), e);
+  }
+}

@@ -1,0 +1,193 @@
+package org.failoverdashboard.launcher.add;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+
+/** Formats API responses as terminal output for {@code ./failover add}. */
+final class AddCommandOutput {
+  private static final String SWITCHED_OFF = "automatic-failover-off";
+  private static final String LOSS = "loss-not-allowed";
+  private static final Set<String> LOST =
+      Set.of(Diagnosis.Kind.PRIMARY_DEAD.name(), Diagnosis.Kind.PRIMARY_UNREACHABLE.name());
+
+  private AddCommandOutput() {}
+
+  static String found(JsonNode answer) {
+    JsonNode cluster = answer.path("cluster");
+    Stream<String> servers =
+        cluster
+            .path("nodes")
+            .valueStream()
+            .map(node ->
+                "  %-24s %-8s %s:%d  %s"
+                    .formatted(
+                        node.path("name").asText(),
+                        node.path("role").asText(),
+                        node.path("host").asText(),
+                        node.path("port").asInt(),
+                        node.path("region").asText("")));
+    Stream<String> notes = answer.path("notes").valueStream().map(note -> "- " + note.asText());
+    return Stream.concat(
+            Stream.of("Found the cluster " + cluster.path("name").asText() + ":"),
+            Stream.concat(servers, notes))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Formats a problem details document. */
+  static String refused(JsonNode problem) {
+    String errors =
+        problem
+            .path("errors")
+            .valueStream()
+            .map(wrong -> wrong.path("field").asText() + " " + wrong.path("reason").asText())
+            .map(String::strip)
+            .collect(Collectors.joining("\n"));
+    return errors.isEmpty() ? problem.path("detail").asText(problem.toString()) : errors;
+  }
+
+  static String restoredSettings(JsonNode answer) {
+    String changes =
+        answer
+            .path("changes")
+            .valueStream()
+            .map(change -> "- " + change.asText())
+            .collect(Collectors.joining("\n"));
+    return changes.isEmpty() ? "There were no settings to restore." : changes;
+  }
+
+  static String setupInstructions(JsonNode admission) {
+    return """
+    One-time server setup. Run this in psql on the primary, as a superuser:
+
+    %s
+    Run this in a shell on every server, as the user postgres. It adds this machine to
+    pg_hba.conf and reloads. Use host instead of hostssl on a server without TLS:
+
+      %s\
+    """
+        .formatted(admission.path("sql").asText().indent(2), admission.path("command").asText());
+  }
+
+  /** Reports a failed primary, in which case readiness is not checked. */
+  static Optional<String> lost(String cluster, JsonNode status) {
+    JsonNode diagnosis = status.path("diagnosis");
+    return LOST.contains(diagnosis.path("kind").asText())
+        ? Optional.of(
+            "%s has lost its primary: %s. See the cluster page for the failover status and your options."
+                .formatted(cluster, diagnosis.path("evidence").asText()))
+        : Optional.empty();
+  }
+
+  /**
+   * @param explained the decision that a primary failure would cause now
+   */
+  static String of(String cluster, JsonNode readiness, JsonNode explained, ServerArgument serverArgument) {
+    if (readiness.path("ready").isNull()) {
+      return cluster
+          + " is monitored, but its readiness has not been checked yet. Run this again in"
+          + " a minute.";
+    }
+    Stream<String> findings = readiness.path("findings").valueStream().map(AddCommandOutput::finding);
+    return Stream.concat(findings, Stream.of(conclusion(cluster, readiness, explained, serverArgument)))
+        .collect(Collectors.joining("\n\n"));
+  }
+
+  /** Returns the cluster's server lines for an HAProxy configuration. */
+  static String haproxy(JsonNode cluster) {
+    String name = cluster.path("name").asText();
+    return cluster
+        .path("nodes")
+        .valueStream()
+        .map(node ->
+            "  server %1$s %2$s:%3$d agent-send \"/lb/v1/clusters/%4$s/nodes/%1$s/primary\\n\"\n"
+                .formatted(
+                    node.path("name").asText(),
+                    node.path("host").asText(),
+                    node.path("port").asInt(),
+                    name))
+        .collect(
+            Collectors.joining(
+                "", "\nUse these HAProxy lines to route clients to the primary:\n\n", ""));
+  }
+
+  private static String conclusion(
+      String cluster, JsonNode readiness, JsonNode explained, ServerArgument serverArgument) {
+    if (readiness.path("ready").asBoolean()) {
+      return cluster + whenReady(explained);
+    }
+    List<String> forbidding =
+        readiness
+            .path("findings")
+            .valueStream()
+            .filter(finding -> severity(finding).forbidsFailover())
+            .map(finding -> finding.path("check").asText())
+            .toList();
+    // The verdict can be newer than the findings. Older servers do not send one.
+    if (forbidding.isEmpty() && readiness.has("verdict")) {
+      return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
+    }
+    if (forbidding.isEmpty()) {
+      return cluster
+          + " would fail over, but commits would then block. Fix the problems listed above.";
+    }
+    return forbidding.equals(List.of(SWITCHED_OFF))
+        ? cluster
+            + " is monitored. To enable automatic failover, run: ./failover add "
+            + serverArgument
+            + " --automatic on"
+        : cluster
+            + " is monitored, but would not fail over automatically. Fix the blocking"
+            + " problems listed above, then run this again."
+            + (forbidding.contains(LOSS) ? choice(serverArgument) : "");
+  }
+
+  /**
+   * Reports temporary blocks, such as a cooldown or the circuit breaker, which are not findings.
+   */
+  private static String whenReady(JsonNode explained) {
+    JsonNode decision = explained.path("decision");
+    if (!decision.path("outcome").asText().equals(DecisionOutcome.REFUSE.name())) {
+      return " could be failed over now.";
+    }
+    long seconds = (explained.path("acts_in_ms").asLong() + 999) / 1000;
+    return seconds > 0
+        ? " is ready, but failover is delayed for %d s: %s."
+            .formatted(seconds, decision.path("reason").asText())
+        : " is ready, but failover is currently blocked: %s."
+            .formatted(decision.path("reason").asText());
+  }
+
+  private static String choice(ServerArgument serverArgument) {
+    return """
+     Choose a data loss policy:
+      ./failover add %1$s --lose-nothing on              enables synchronous replication on every server
+      ./failover add %1$s --max-loss-bytes 16777216      allows a loss of up to 16 MiB; commits do not wait\
+    """
+        .formatted(serverArgument);
+  }
+
+  private static Severity severity(JsonNode finding) {
+    return Severity.valueOf(finding.path("severity").asText());
+  }
+
+  private static String finding(JsonNode finding) {
+    String severity = severity(finding).words();
+    String statement = finding.path("statement").asText("");
+    String node = finding.path("node").asText("");
+    String where = node.isEmpty() ? "" : " on " + node;
+    String text =
+        "* %s: %s\n  %s"
+            .formatted(
+                severity, finding.path("consequence").asText(), finding.path("remedy").asText());
+    return statement.isEmpty()
+        ? text
+        : text + "\n  In psql" + where + ":\n" + statement.indent(4).stripTrailing();
+  }
+}

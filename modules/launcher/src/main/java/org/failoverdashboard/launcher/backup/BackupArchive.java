@@ -1,0 +1,116 @@
+package org.failoverdashboard.launcher.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.secrets.Sha256;
+
+/** Reads and verifies a backup file. */
+final class BackupArchive implements AutoCloseable {
+  private final Path file;
+  private final ZipFile zip;
+  private final BackupManifest manifest;
+
+  private BackupArchive(Path file, ZipFile zip, BackupManifest manifest) {
+    this.file = file;
+    this.zip = zip;
+    this.manifest = manifest;
+  }
+
+  /**
+   * @throws LauncherException if the file is unreadable, not a backup, or from a newer version
+   */
+  static BackupArchive open(Path file) {
+    if (!Files.isReadable(file)) {
+      throw new LauncherException("There is no backup " + file + ", or it cannot be read.");
+    }
+    try {
+      ZipFile zip = new ZipFile(file.toFile());
+      try {
+        return new BackupArchive(file, zip, manifest(file, zip));
+      } catch (IOException | RuntimeException e) {
+        zip.close();
+        throw e;
+      }
+    } catch (ZipException | JsonProcessingException e) {
+      throw damaged(file, String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new LauncherException("Cannot read " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static BackupManifest manifest(Path file, ZipFile zip) throws IOException {
+    ZipEntry entry = zip.getEntry(ArchiveWriter.MANIFEST);
+    if (entry == null) {
+      throw damaged(file, "it has no manifest");
+    }
+    try (InputStream in = zip.getInputStream(entry)) {
+      var tree = new JsonMapper().readTree(in);
+      int format = tree.path("format").asInt();
+      if (format > BackupManifest.FORMAT) {
+        throw new LauncherException(
+            "%s was written by a newer version of Failover Dashboard (format %d; this version supports up to %d). Nothing was changed. Restore it with that version or a later one."
+                .formatted(file, format, BackupManifest.FORMAT));
+      }
+      return new JsonMapper().treeToValue(tree, BackupManifest.class);
+    }
+  }
+
+  BackupManifest manifest() {
+    return manifest;
+  }
+
+  /**
+   * Verifies the checksum of every table.
+   *
+   * @throws LauncherException if a table is missing or corrupt
+   */
+  void verify() {
+    for (BackupManifest.Table table : manifest.tables()) {
+      try (DigestInputStream in = new DigestInputStream(rows(table), Sha256.digest())) {
+        in.transferTo(OutputStream.nullOutputStream());
+        String found = HexFormat.of().formatHex(((MessageDigest) in.getMessageDigest()).digest());
+        if (!found.equals(table.sha256())) {
+          throw damaged(file, "the rows of table " + table.name() + " do not match their checksum");
+        }
+      } catch (IOException e) {
+        throw damaged(file, "table " + table.name() + ": " + e.getMessage());
+      }
+    }
+  }
+
+  /** Returns a table's rows in {@code COPY} text format. */
+  InputStream rows(BackupManifest.Table table) throws IOException {
+    ZipEntry entry = zip.getEntry(ArchiveWriter.TABLES + table.name());
+    if (entry == null) {
+      throw new IOException("it is missing");
+    }
+    return zip.getInputStream(entry);
+  }
+
+  private static LauncherException damaged(Path file, String why) {
+    return new LauncherException(
+        "%s is damaged or is not a Failover Dashboard backup: %s. Nothing was changed. Use another backup."
+            .formatted(file, why));
+  }
+
+  @Override
+  public void close() {
+    try {
+      zip.close();
+    } catch (IOException e) {
+      throw new LauncherException("Cannot close " + file + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.StartCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@code ./failover backup}, which writes the control database to a file and verifies it
+ * with a test restore.
+ */
+public final class BackupCommand {
+  private BackupCommand() {}
+
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("data", "verify"));
+    if (parsed.words().size() != 1) {
+      throw new LauncherException("Usage: ./failover backup FILE [--data DIR] [--verify on|off]");
+    }
+    Path file = Path.of(parsed.words().getFirst()).toAbsolutePath().normalize();
+    Path directory = file.getParent();
+    if (Files.isDirectory(file) || directory == null || !Files.isWritable(directory)) {
+      throw new LauncherException(
+          file + " cannot be written. Specify a file in an existing, writable directory.");
+    }
+    Path data = StartCommand.dataDirectory(parsed, commandContext);
+    CliConsole console = commandContext.console();
+    try (ControlDatabaseHandle control =
+        ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+      Path untried = file.resolveSibling(file.getFileName() + ".untried");
+      BackupManifest written =
+          console.stepWithResult("Writing " + untried, () -> write(control, untried, commandContext));
+      InventoryVerification proof =
+          parsed.isOn("verify", true)
+              ? console.stepWithResult(
+                  "Restoring it to a scratch database", () -> verify(untried, commandContext))
+              : null;
+      rename(untried, file);
+      console.print(summary(file, written, proof));
+    }
+  }
+
+  private static BackupManifest write(ControlDatabaseHandle control, Path file, CommandContext commandContext) {
+    try {
+      return new BackupWriter(control.dataSource()).write(file, commandContext.time().now());
+    } catch (SQLException | IOException e) {
+      throw new LauncherException("The backup cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  /** Replaces an earlier backup only after the new one is complete. */
+  private static void rename(Path untried, Path file) {
+    try {
+      Files.move(
+          untried, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new LauncherException(
+          "The backup is in "
+              + untried
+              + " and cannot be renamed to "
+              + file
+              + ": "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  private static InventoryVerification verify(Path file, CommandContext commandContext) {
+    try (BackupArchive archive = BackupArchive.open(file)) {
+      archive.verify();
+      return BackupVerifier.verify(archive, commandContext);
+    }
+  }
+
+  /**
+   * @param proof the result of the test restore; null if it was skipped
+   */
+  static String summary(Path file, BackupManifest manifest, @Nullable InventoryVerification proof) {
+    String chain =
+        manifest.chainHolds()
+            ? "Every hash chain is intact"
+            : "THE HISTORY WAS CHANGED before the backup. Run ./failover verify-history"
+                + " to find the first broken event";
+    return """
+    %s contains %,d rows of %,d tables as of %s, including %,d events%s.
+    %s. Store this checkpoint elsewhere:
+    %s%s
+    The backup does not contain the encryption key for stored passwords. Keep secrets.properties, or your own
+    FAILOVER_SECRET_KEY, in another place.\
+    """
+        .formatted(
+            file,
+            manifest.rows(),
+            manifest.tables().size(),
+            manifest.takenAt(),
+            manifest.events(),
+            proof != null
+                ? ". It was restored to a scratch database for verification"
+                : ". It was NOT verified",
+            chain,
+            manifest.ends(),
+            difference(proof));
+  }
+
+  /** Only a warning, because a new term's event is recorded just after the term is stored. */
+  private static String difference(@Nullable InventoryVerification proof) {
+    Difference first = proof == null ? null : proof.first();
+    return first == null
+        ? ""
+        : """
+
+        THE INVENTORY DOES NOT MATCH ITS EVENTS: %s is %s but was recorded as %s. This can happen briefly during a failover. Run ./failover verify-history to check again.\
+        """
+            .formatted(
+                first.path(),
+                Objects.requireNonNullElse(first.stored(), "absent"),
+                Objects.requireNonNullElse(first.told(), "absent"));
+  }
+}

@@ -1,0 +1,150 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.MigrationInfo;
+import org.flywaydb.core.api.MigrationVersion;
+import org.postgresql.PGConnection;
+
+/** Loads a backup into an empty database in a single transaction. */
+final class BackupLoader {
+  /** Append-only, and already empty in a new database. */
+  private static final String EVENTS = "event";
+
+  /** Modifies the restored rows before the transaction commits. */
+  @FunctionalInterface
+  interface Amendment {
+    void amend(Connection connection) throws SQLException;
+  }
+
+  private final BackupArchive archive;
+  private final BackupManifest manifest;
+  private final DataSource target;
+
+  BackupLoader(BackupArchive archive, DataSource target) {
+    this.archive = archive;
+    this.manifest = archive.manifest();
+    this.target = target;
+  }
+
+  /**
+   * Creates the backup's schema version, loads the rows and verifies the hash chains.
+   *
+   * @throws LauncherException if the target is not empty, the backup is from a newer version, or
+   *     verification fails
+   */
+  void load(Amendment amendment) throws SQLException, IOException {
+    requireEmpty();
+    requireKnownVersion();
+    Flyway.configure().dataSource(target).target(manifest.schemaVersion()).load().migrate();
+    try (Connection connection = target.getConnection()) {
+      connection.setAutoCommit(false);
+      fill(connection);
+      amendment.amend(connection);
+      connection.commit();
+    }
+    verifyChain();
+  }
+
+  private void requireEmpty() throws SQLException {
+    try (Connection connection = target.getConnection()) {
+      List<String> tables = new SchemaCatalog(connection).tables();
+      if (!tables.isEmpty()) {
+        throw new LauncherException(
+            "The target database already has tables (%s, ...) and was not changed. Restore into an empty database."
+                .formatted(tables.getFirst()));
+      }
+    }
+  }
+
+  private void requireKnownVersion() {
+    MigrationVersion wanted = MigrationVersion.fromVersion(manifest.schemaVersion());
+    MigrationVersion newest =
+        Arrays.stream(Flyway.configure().dataSource(target).load().info().all())
+            .map(MigrationInfo::getVersion)
+            .filter(Objects::nonNull)
+            .max(MigrationVersion::compareTo)
+            .orElse(MigrationVersion.EMPTY);
+    if (wanted.compareTo(newest) > 0) {
+      throw new LauncherException(
+          "The backup was taken by a newer version of Failover Dashboard (schema version %s; this version supports up to %s). Nothing was changed. Restore it with that version or a later one."
+              .formatted(wanted, newest));
+    }
+  }
+
+  private void fill(Connection connection) throws SQLException, IOException {
+    for (BackupManifest.Table table : manifest.tables().reversed()) {
+      if (!table.name().equals(EVENTS)) {
+        Sql.execute(connection, "delete from " + ArchiveWriter.quoted(table.name()));
+      }
+    }
+    for (BackupManifest.Table table : manifest.tables()) {
+      makePartitions(connection, table);
+      copy(connection, table);
+      advanceSequences(connection, table);
+    }
+  }
+
+  /** A partition's name ends with its start date. */
+  private static void makePartitions(Connection connection, BackupManifest.Table table)
+      throws SQLException {
+    for (String partition : table.partitions()) {
+      String day = partition.substring(partition.length() - "YYYYMMDD".length());
+      String begin =
+          LocalDate.parse(day, DateTimeFormatter.BASIC_ISO_DATE)
+              .atStartOfDay(ZoneOffset.UTC)
+              .toString();
+      Sql.execute(
+          connection,
+          "select make_sample_partitions('%s', '%s', '%s')".formatted(table.name(), begin, begin));
+    }
+  }
+
+  private void copy(Connection connection, BackupManifest.Table table) throws SQLException, IOException {
+    String sql =
+        "copy %s (%s) from stdin"
+            .formatted(ArchiveWriter.quoted(table.name()), ArchiveWriter.quoted(table.columns()));
+    try (InputStream rows = archive.rows(table)) {
+      long copied = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rows);
+      if (copied != table.rows()) {
+        throw new LauncherException(
+            "Row count mismatch in table %s: restored %,d of %,d."
+                .formatted(table.name(), copied, table.rows()));
+      }
+    }
+  }
+
+  /** Advances identity sequences past the restored values. */
+  private static void advanceSequences(Connection connection, BackupManifest.Table table) throws SQLException {
+    for (String column : new SchemaCatalog(connection).identities(table.name())) {
+      Sql.execute(
+          connection,
+          "select setval(pg_get_serial_sequence('%1$s', '%2$s'), greatest(max(%2$s), 1), max(%2$s) is not null) from %1$s"
+              .formatted(ArchiveWriter.quoted(table.name()), column));
+    }
+  }
+
+  private void verifyChain() throws SQLException {
+    HashChainReport found = StandaloneHistory.verify(target, null);
+    if (found.intact() != manifest.chainHolds()
+        || !found.ends().toString().equals(manifest.ends())) {
+      throw new LauncherException(
+          "The restored history does not match the backup: its checkpoint is %s, expected %s."
+              .formatted(found.ends(), manifest.ends()));
+    }
+  }
+}

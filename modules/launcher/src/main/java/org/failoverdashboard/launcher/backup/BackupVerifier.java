@@ -1,0 +1,66 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.StateDirectory;
+import org.flywaydb.core.Flyway;
+
+/** Verifies a backup by restoring it into a temporary PostgreSQL server. */
+final class BackupVerifier {
+  private static final String PASSWORD = "scratch";
+
+  private BackupVerifier() {}
+
+  /** Restores the backup there, verifies its chain and replays its inventory. */
+  static InventoryVerification verify(BackupArchive archive, CommandContext commandContext) {
+    Path directory = StateDirectory.of(commandContext.repository(), "backup-scratch");
+    StateDirectory.lockAndClear(directory, "A backup verification");
+    PostgresServer server =
+        new PostgresServer(
+            PostgresSettings.of(
+                    "scratch",
+                    directory.resolve("control"),
+                    PortAllocator.shared().next(),
+                    PASSWORD)
+                .with(Map.of("fsync", "off", "shared_buffers", "64MB", "max_wal_size", "1GB")),
+            commandContext.time());
+    try {
+      server.start();
+      DataSource restored = server.dataSource();
+      new BackupLoader(archive, restored).load(asItIs -> {});
+      return proof(restored);
+    } catch (SQLException | IOException e) {
+      throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
+    } finally {
+      server.stop(StopMode.IMMEDIATE);
+      remove(directory);
+    }
+  }
+
+  /** Migrates the schema as a real restore does, then compares the inventory with its events. */
+  static InventoryVerification proof(DataSource restored) throws SQLException {
+    Flyway.configure().dataSource(restored).load().migrate();
+    return StandaloneHistory.verifyInventory(restored);
+  }
+
+  private static void remove(Path directory) {
+    try {
+      BinaryCache.deleteTree(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot remove " + directory, e);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.OutdatedControlDatabase;
+import org.failoverdashboard.embedded.StagedControlDatabase;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * Upgrades the embedded control database to the current PostgreSQL major version by backup and
+ * restore.
+ */
+public final class ControlDatabaseUpgrade {
+  private ControlDatabaseUpgrade() {}
+
+  /**
+   * Upgrades the database unless it is already current.
+   *
+   * @param cache holds the PostgreSQL binaries of the previous release
+   */
+  public static void run(DashboardServerSettings settings, CommandContext commandContext, BinaryCache cache) {
+    OutdatedControlDatabase.find(settings, cache)
+        .ifPresent(earlier ->
+            commandContext
+                .console()
+                .step(
+                    "Copying the control database into a new version of PostgreSQL",
+                    () -> upgrade(earlier, commandContext.time())));
+  }
+
+  private static void upgrade(OutdatedControlDatabase earlier, Time time) {
+    try {
+      try (ControlDatabaseHandle control = earlier.open(time)) {
+        new BackupWriter(control.dataSource()).write(earlier.backup(), time.now());
+      }
+      try (BackupArchive archive = BackupArchive.open(earlier.backup());
+          StagedControlDatabase successor = earlier.successor(time)) {
+        new BackupLoader(archive, successor.dataSource()).load(asItIs -> {});
+        successor.markComplete();
+      }
+    } catch (SQLException | IOException e) {
+      throw new LauncherException(
+          "The control database upgrade failed and the database is unchanged: " + e.getMessage(),
+          e);
+    }
+  }
+}

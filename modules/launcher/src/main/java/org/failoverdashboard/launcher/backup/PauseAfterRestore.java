@@ -1,0 +1,137 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * Pauses all automatic actions in a restored database, because its terms and primaries may be out
+ * of date. An operator must resume each cluster.
+ */
+final class PauseAfterRestore implements BackupLoader.Amendment {
+  /** A restore runs locally, without a signed-in user. */
+  private static final Actor BY = Actor.person("./failover restore");
+
+  /** Timed pauses are replaced, because they would resume a cluster without a review. */
+  private static final String END_PAUSES_FOR_A_TIME =
+      """
+      update cluster set paused = false, paused_until = null where paused_until is not null
+      returning name\
+      """;
+
+  private static final String PAUSE =
+      """
+      update cluster
+         set paused = true, paused_kind = ?, paused_by = ?, paused_at = ?, paused_reason = ?,
+             version = version + 1
+       where not paused returning name\
+      """;
+
+  /** A pause alone does not stop a failover that has recorded its intent to promote. */
+  private static final String END_FAILOVERS =
+      """
+      update failover set state = 'ABANDONED', ended_at = ?, reason = ? where state = 'RUNNING'
+      returning (select name from cluster where cluster.id = cluster_id)\
+      """;
+
+  /** Skips expired operations, and those whose failover records the outcome. */
+  private static final String END_OPERATIONS =
+      """
+      update operation set ended_at = ?, ended_as = 'ABANDONED', outcome = ?
+       where ended_at is null and (expires_at > ?::timestamptz %s)
+         and not exists (select from failover where failover.id = operation.id)
+      returning (select name from cluster where cluster.id = cluster_id)\
+      """;
+
+  /** A switchover to another cluster does not expire once it has started. */
+  private static final String BEGUN = "or successor is not null and step is not null";
+
+  /** Scheduled switchovers would otherwise run when they become due. */
+  private static final String END_APPOINTMENTS =
+      """
+      update appointment set ended_at = ?, ended_as = 'CALLED_OFF', outcome = ?
+       where ended_at is null
+      returning (select name from cluster where cluster.id = cluster_id)\
+      """;
+
+  /** A paused evacuation keeps its region closed. An operator decides whether to continue. */
+  private static final String HOLD_MOVES =
+      "update region_move set held = true where ended_at is null and not held returning id::text";
+
+  private final BackupManifest manifest;
+  private final IdGenerator idGenerator;
+  private final Time time;
+  private final List<DomainEvent> events = new ArrayList<>();
+
+  PauseAfterRestore(BackupManifest manifest, IdGenerator idGenerator, Time time) {
+    this.manifest = manifest;
+    this.idGenerator = idGenerator;
+    this.time = time;
+  }
+
+  /**
+   * Pauses all clusters and region moves, and abandons running and scheduled operations, before the
+   * restore commits. The schema is still that of the backup.
+   */
+  @Override
+  public void amend(Connection connection) throws SQLException {
+    // Uses the database's precision, so that the events match the rows.
+    Instant at = time.now().truncatedTo(ChronoUnit.MICROS);
+    OffsetDateTime now = at.atOffset(ZoneOffset.UTC);
+    String from = "restored from a backup of " + manifest.takenAt();
+    String old =
+        from + ": the term and primary may be out of date; check them, then resume the cluster";
+    String over = from + ": unfinished operations are not resumed";
+    events.clear();
+    addEvent(at, "system", "system.restored", from, Map.of("ends", manifest.ends()));
+    if (manifest.has("cluster", "paused_until")) {
+      update(connection, END_PAUSES_FOR_A_TIME);
+    }
+    recordEvents(at, "cluster.paused", old, update(connection, PAUSE, BY.kind(), BY.name(), now, old));
+    recordEvents(at, "failover.abandoned", over, update(connection, END_FAILOVERS, now, over));
+    String orders = END_OPERATIONS.formatted(manifest.has("operation", "successor") ? BEGUN : "");
+    recordEvents(at, "order.abandoned", over, update(connection, orders, now, over, manifest.takenAt()));
+    if (manifest.has("appointment", "ended_at")) {
+      recordEvents(at, "order.abandoned", over, update(connection, END_APPOINTMENTS, now, over));
+    }
+    if (manifest.has("region_move", "held")) {
+      for (String move : update(connection, HOLD_MOVES)) {
+        addEvent(at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", move));
+      }
+    }
+  }
+
+  /** Records the changes as history events. */
+  void recordEvents(DataSource control) throws SQLException {
+    new StandaloneHistory(control, "restore", time).append(events);
+  }
+
+  private void recordEvents(Instant at, String type, String reason, List<String> clusters) {
+    for (String cluster : clusters) {
+      addEvent(at, DomainEvent.clusterStream(cluster), type, reason, Map.of("name", cluster));
+    }
+  }
+
+  private void addEvent(
+      Instant at, String stream, String type, String reason, Map<String, Object> payload) {
+    events.add(new DomainEvent(idGenerator.next(), stream, type, at, BY, null, reason, payload));
+  }
+
+  private static List<String> update(Connection connection, String sql, Object... values)
+      throws SQLException {
+    return Sql.list(connection, sql, row -> row.getString(1), values);
+  }
+}

@@ -1,0 +1,67 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.embedded.StagedControlDatabase;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.StartCommand;
+import org.failoverdashboard.launcher.StateDirectory;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.UuidV7;
+import org.flywaydb.core.Flyway;
+
+/** Implements {@code ./failover restore}, which restores a backup and pauses every cluster. */
+public final class RestoreCommand {
+  private RestoreCommand() {}
+
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("data"));
+    if (parsed.words().size() != 1) {
+      throw new LauncherException("Usage: ./failover restore FILE [--data DIR]");
+    }
+    Path file = Path.of(parsed.words().getFirst()).toAbsolutePath().normalize();
+    Path data = StartCommand.dataDirectory(parsed, commandContext);
+    CliConsole console = commandContext.console();
+    try (BackupArchive archive = BackupArchive.open(file)) {
+      console.step("Verifying " + file, archive::verify);
+      StateDirectory.lock(data, "Failover Dashboard");
+      DashboardServerSettings settings = StartCommand.settings(data, commandContext);
+      try (StagedControlDatabase control = StagedControlDatabase.open(settings, commandContext.time())) {
+        console.step("Restoring", () -> restore(archive, control, commandContext));
+      }
+      console.print(summary(archive.manifest()));
+    }
+  }
+
+  private static void restore(BackupArchive archive, StagedControlDatabase control, CommandContext commandContext) {
+    try {
+      IdGenerator idGenerator = new UuidV7(commandContext.time(), new SecureRandom());
+      PauseAfterRestore pause = new PauseAfterRestore(archive.manifest(), idGenerator, commandContext.time());
+      new BackupLoader(archive, control.dataSource()).load(pause);
+      // New events need the current schema.
+      Flyway.configure().dataSource(control.dataSource()).load().migrate();
+      pause.recordEvents(control.dataSource());
+      control.grantRuntimePrivileges();
+      control.markComplete();
+    } catch (SQLException | IOException e) {
+      throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
+    }
+  }
+
+  private static String summary(BackupManifest manifest) {
+    return """
+    Restored as of %s: %,d rows, including %,d events. The history matches the backup.
+    Every cluster is paused because its primary and term may be out of date. Check each
+    cluster, then resume it. Do not run the original installation at the same time.\
+    """
+        .formatted(manifest.takenAt(), manifest.rows(), manifest.events());
+  }
+}

@@ -1,0 +1,102 @@
+package org.failoverdashboard.launcher.backup;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.failoverdashboard.regions.api.postgres.Sql;
+
+/** Reads the tables, columns and partitions of a control database from its system catalog. */
+final class SchemaCatalog {
+  /** Excluded because a restore recreates it. */
+  private static final String MIGRATIONS = "flyway_schema_history";
+
+  private final Connection connection;
+
+  SchemaCatalog(Connection connection) {
+    this.connection = connection;
+  }
+
+  /** Returns the tables in foreign key order, without their partitions. */
+  List<String> tables() throws SQLException {
+    Set<String> left =
+        new TreeSet<>(
+            texts(
+                """
+                select relname from pg_class
+                 where relnamespace = 'public'::regnamespace and relkind in ('r', 'p')
+                   and not relispartition and relname <> ?\
+                """,
+                MIGRATIONS));
+    Map<String, List<String>> references = new LinkedHashMap<>();
+    for (String table : left) {
+      references.put(table, referredTo(table));
+    }
+    List<String> ordered = new ArrayList<>();
+    while (!left.isEmpty()) {
+      String next =
+          left.stream()
+              .filter(table ->
+                  references.getOrDefault(table, List.of()).stream().noneMatch(left::contains))
+              .findFirst()
+              .orElseThrow(() -> new SQLException("tables refer to each other: " + left));
+      ordered.add(next);
+      left.remove(next);
+    }
+    return ordered;
+  }
+
+  /** Ignores deferred constraints, which do not affect the load order. */
+  private List<String> referredTo(String table) throws SQLException {
+    return texts(
+        """
+        select confrelid::regclass::text from pg_constraint
+         where contype = 'f' and not condeferred and conrelid = ?::regclass and confrelid <> conrelid\
+        """,
+        table);
+  }
+
+  /** Returns the non-generated columns in order. */
+  List<String> columns(String table) throws SQLException {
+    return texts(
+        """
+        select attname from pg_attribute
+         where attrelid = ?::regclass and attnum > 0 and not attisdropped and attgenerated = ''
+         order by attnum\
+        """,
+        table);
+  }
+
+  List<String> partitions(String table) throws SQLException {
+    return texts(
+        "select inhrelid::regclass::text from pg_inherits where inhparent = ?::regclass order by 1",
+        table);
+  }
+
+  /** Returns the identity columns. */
+  List<String> identities(String table) throws SQLException {
+    return texts(
+        """
+        select attname from pg_attribute
+         where attrelid = ?::regclass and attnum > 0 and not attisdropped and attidentity <> ''\
+        """,
+        table);
+  }
+
+  String schemaVersion() throws SQLException {
+    return texts(
+            """
+            select version from flyway_schema_history
+             where success and version is not null order by installed_rank desc limit 1\
+            """)
+        .getFirst();
+  }
+
+  private List<String> texts(String sql, Object... parameters) throws SQLException {
+    return Sql.list(connection, sql, row -> row.getString(1), parameters);
+  }
+}

@@ -1,0 +1,96 @@
+package org.failoverdashboard.launcher.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
+
+/**
+ * A JSON REST client that authenticates with a bearer token from a file. The file is read for each
+ * request, because Kubernetes rotates the token.
+ */
+final class BearerRestClient {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  private final HttpClient http;
+  private final URI base;
+  private final Path token;
+
+  /**
+   * @param authorities a PEM file with additional CA certificates
+   */
+  BearerRestClient(URI base, Path token, Optional<Path> authorities) {
+    this.http =
+        HttpClient.newBuilder()
+            .connectTimeout(LIMIT)
+            .sslContext(TrustedCertificates.sslContext(authorities, "The certificate of " + base))
+            .build();
+    this.base = base;
+    this.token = token;
+  }
+
+  /**
+   * Returns a resource, or empty on HTTP 404.
+   *
+   * @throws IOException if the request fails
+   */
+  Optional<JsonNode> get(String path) throws IOException {
+    HttpResponse<String> answer = exchange("GET", path, "");
+    return answer.statusCode() == 404
+        ? Optional.empty()
+        : Optional.of(JSON.readTree(accepted(answer)));
+  }
+
+  /**
+   * Modifies a resource.
+   *
+   * @return false on a concurrent modification (HTTP 409)
+   * @throws IOException if the request fails
+   */
+  boolean change(String method, String path, JsonNode document) throws IOException {
+    HttpResponse<String> answer = exchange(method, path, document.toString());
+    if (answer.statusCode() == 409) {
+      return false;
+    }
+    accepted(answer);
+    return true;
+  }
+
+  private HttpResponse<String> exchange(String method, String path, String body)
+      throws IOException {
+    HttpRequest request =
+        HttpRequest.newBuilder(base.resolve(path))
+            .timeout(LIMIT)
+            .header("Authorization", "Bearer " + Files.readString(token).strip())
+            .header("Accept", "application/json")
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(body))
+            .build();
+    try {
+      return http.send(request, BodyHandlers.ofString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+  }
+
+  private static String accepted(HttpResponse<String> answer) throws IOException {
+    if (answer.statusCode() / 100 == 2) {
+      return answer.body();
+    }
+    throw new IOException(
+        "%s returned HTTP %d: %s"
+            .formatted(answer.uri(), answer.statusCode(), answer.body().strip()));
+  }
+}

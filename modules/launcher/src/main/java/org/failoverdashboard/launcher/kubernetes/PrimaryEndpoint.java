@@ -1,0 +1,125 @@
+package org.failoverdashboard.launcher.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Builds the Kubernetes Service and EndpointSlice that route to a cluster's primary (kubernetes.io,
+ * "Services without selectors").
+ *
+ * @param id the time-ordered cluster id; a cluster that is added again has a higher id and restarts
+ *     its terms
+ * @param term increases with every new primary
+ */
+record PrimaryEndpoint(String cluster, String id, long term, String node, InetAddress address, int port) {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String CLUSTER = "failover-dashboard/cluster";
+  private static final String TERM = "failover-dashboard/term";
+  private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
+  static final int POSTGRES = 5432;
+
+  /** The EndpointSlice fields that affect clients. */
+  private static final List<String> NOTICED =
+      List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port");
+
+  /** Adds a prefix, because a Service name must start with a letter. */
+  String service() {
+    return "postgres-" + cluster;
+  }
+
+  ObjectNode newService() {
+    ObjectNode service = object("v1", "Service");
+    service.withObject("spec").withArray("ports").add(port(POSTGRES));
+    return service;
+  }
+
+  ObjectNode newSlice() {
+    ObjectNode slice = object("discovery.k8s.io/v1", "EndpointSlice");
+    ObjectNode metadata = slice.withObject("metadata");
+    metadata
+        .withObject("labels")
+        .put("kubernetes.io/service-name", service())
+        .put("endpointslice.kubernetes.io/managed-by", "failover-dashboard");
+    metadata.withObject("annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
+    slice.put("addressType", address instanceof Inet6Address ? "IPv6" : "IPv4");
+    slice.withArray("ports").add(port(port));
+    ObjectNode endpoint = slice.withArray("endpoints").addObject();
+    endpoint.withArray("addresses").add(canonicalAddress());
+    endpoint.withObject("conditions").put("ready", true);
+    return slice;
+  }
+
+  /** Compresses IPv6 zeros (RFC 5952, 4.2), which Kubernetes requires and Java does not do. */
+  private String canonicalAddress() {
+    String written = address.getHostAddress();
+    return ZEROS
+        .matcher(written)
+        .results()
+        .reduce((first, later) -> zeros(later) > zeros(first) ? later : first)
+        .map(run -> written.substring(0, run.start()) + "::" + written.substring(run.end()))
+        .orElse(written);
+  }
+
+  private static long zeros(MatchResult run) {
+    return run.group().chars().filter(letter -> letter == '0').count();
+  }
+
+  /** Whether the slice already routes to this primary or to a newer one. */
+  boolean needsNoChangeOf(JsonNode slice) {
+    JsonNode written = slice.path("metadata").path("annotations");
+    int later = written.path(CLUSTER).asText().compareTo(id);
+    if (later == 0) {
+      later = Long.compare(written.path(TERM).asLong(), term);
+    }
+    ObjectNode ours = newSlice();
+    return later > 0
+        || later == 0
+            && NOTICED.stream()
+                .allMatch(place -> slice.at(place).asText().equals(ours.at(place).asText()));
+  }
+
+  /** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
+  ObjectNode sliceAfter(JsonNode slice) {
+    ObjectNode next = newSlice();
+    next.withObject("metadata").put("resourceVersion", version(slice));
+    return next;
+  }
+
+  /** The address type is immutable, so a change requires a new slice. */
+  boolean isOfOtherTypeThan(JsonNode slice) {
+    return !slice.path("addressType").equals(newSlice().path("addressType"));
+  }
+
+  /** Returns options that delete the slice only if it is unchanged. */
+  static ObjectNode removalOf(JsonNode slice) {
+    ObjectNode options =
+        JSON.createObjectNode().put("apiVersion", "v1").put("kind", "DeleteOptions");
+    options.withObject("preconditions").put("resourceVersion", version(slice));
+    return options;
+  }
+
+  private static String version(JsonNode slice) {
+    return slice.path("metadata").path("resourceVersion").asText();
+  }
+
+  private static ObjectNode port(int number) {
+    return JSON.createObjectNode().put("name", "postgres").put("port", number);
+  }
+
+  private ObjectNode object(String version, String kind) {
+    ObjectNode object = JSON.createObjectNode().put("apiVersion", version).put("kind", kind);
+    object.withObject("metadata").put("name", service());
+    return object;
+  }
+
+  @Override
+  public String toString() {
+    return "%s routes to %s (%s, port %d)".formatted(service(), node, canonicalAddress(), port);
+  }
+}

@@ -1,0 +1,63 @@
+package org.failoverdashboard.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StartCommandTest {
+  /** Else the program would start with its data elsewhere. A wrong port keeps it from starting. */
+  @Test
+  void rejectsPositionalDirectory() {
+    CommandContext commandContext = TestEnvironment.with(Map.of("FAILOVER_DB_PORT", "x"));
+
+    assertThatThrownBy(() -> StartCommand.run(List.of("/srv/failover"), commandContext))
+        .isInstanceOf(LauncherException.class)
+        .hasMessage("Usage: ./failover start [--data DIR] [--leave-unreadable on]");
+  }
+
+  /**
+   * Else a start after one that was ended while it upgraded PostgreSQL would begin with no data.
+   */
+  @Test
+  void completesInterruptedDatabaseUpgrade(@TempDir Path data) throws IOException {
+    Path next = Files.createDirectory(data.resolve("control.next"));
+    Files.writeString(next.resolve("PG_VERSION"), "18");
+
+    assertThatThrownBy(() -> start(data, PortAllocator.shared().next()))
+        .hasMessageContaining("without its secrets.properties");
+    assertThat(data.resolve("control/PG_VERSION")).exists();
+  }
+
+  /** Whoever upgrades moves the data there, and has the earlier release still running at times. */
+  @Test
+  void portConflictCreatesAndUpgradesNothing(@TempDir Path home) throws IOException {
+    Path data = home.resolve("data");
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is in use");
+      assertThat(data).doesNotExist();
+
+      Path next = Files.createDirectories(data.resolve("control.next"));
+      assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is in use");
+      assertThat(next).exists();
+    }
+  }
+
+  private static void start(Path data, int port) {
+    StartCommand.run(
+        List.of("--data", data.toString()),
+        TestEnvironment.with(
+            Map.of(
+                "FAILOVER_HTTP_PORT", Integer.toString(port),
+                "FAILOVER_HTTPS_PORT", Integer.toString(PortAllocator.shared().next()))));
+  }
+}

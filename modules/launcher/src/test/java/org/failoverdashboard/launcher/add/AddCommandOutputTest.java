@@ -1,0 +1,111 @@
+package org.failoverdashboard.launcher.add;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.failoverdashboard.launcher.LauncherException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AddCommandOutputTest {
+  private static final ServerArgument SERVER_ARGUMENT = ServerArgument.of("db1:5433");
+  private static final String SWITCHED_OFF =
+      "{'check':'automatic-failover-off','severity':'FORBIDS_FAILOVER','node':null,"
+          + "'consequence':'Nobody.','remedy':'Switch it on.','statement':null}";
+  private static final String WATERMARK =
+      "{'check':'no-rewind','severity':'LONG_WAY_BACK','node':'a','consequence':'A copy.',"
+          + "'remedy':'Hints.','statement':'ALTER SYSTEM SET wal_log_hints = on'}";
+
+  private static String report(String ready, String findings) throws JsonProcessingException {
+    return report(ready, findings, "{'decision':{'outcome':'FAIL_OVER'}}");
+  }
+
+  private static String report(String ready, String findings, String explained)
+      throws JsonProcessingException {
+    return AddCommandOutput.of(
+        "billing",
+        json("{'ready':" + ready + ",'findings':[" + findings + "]}"),
+        json(explained),
+        SERVER_ARGUMENT);
+  }
+
+  private static JsonNode json(String text) throws JsonProcessingException {
+    return new JsonMapper().readTree(text.replace('\'', '"'));
+  }
+
+  @Test
+  void printsStatementAndNodeForEachFinding() throws JsonProcessingException {
+    assertThat(report("true", WATERMARK))
+        .contains("delays rejoin: A copy.", "In psql on a:\n    ALTER SYSTEM SET wal")
+        .endsWith("billing could be failed over now.");
+  }
+
+  /** Findings last, and a cool-down passes. */
+  @Test
+  void reportsTemporaryFailoverBlock() throws JsonProcessingException {
+    String refused = "{'decision':{'outcome':'REFUSE','reason':'it cools down'},'acts_in_ms':%s}";
+
+    assertThat(report("true", "", refused.formatted(30_001)))
+        .isEqualTo("billing is ready, but failover is delayed for 31 s: it cools down.");
+    assertThat(report("true", "", refused.formatted("null")))
+        .isEqualTo("billing is ready, but failover is currently blocked: it cools down.");
+  }
+
+  @Test
+  void offersAutomaticFailoverWhenOtherwiseReady() throws JsonProcessingException {
+    assertThat(report("false", SWITCHED_OFF + "," + WATERMARK))
+        .endsWith("./failover add db1:5433 --automatic on");
+    assertThat(report("false", SWITCHED_OFF + "," + SWITCHED_OFF.replace("automatic", "x")))
+        .endsWith("then run this again.")
+        .doesNotContain("null");
+  }
+
+  @Test
+  void offersDataLossPolicyOptions() throws JsonProcessingException {
+    String loss = SWITCHED_OFF.replace("automatic-failover-off", "loss-not-allowed");
+
+    assertThat(report("false", SWITCHED_OFF + "," + loss))
+        .contains(
+            "./failover add db1:5433 --lose-nothing on ",
+            "./failover add db1:5433 --max-loss-bytes 16777216 ");
+  }
+
+  @Test
+  void blockedCommitsDoNotPreventFailover() throws JsonProcessingException {
+    assertThat(report("false", WATERMARK.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
+        .contains("billing would fail over, but commits would then block.");
+  }
+
+  @Test
+  void printsHaproxyLineForEachNode() throws IOException {
+    String nodes =
+        "{'name':'billing-1','host':'10.1.0.4','port':5432},{'name':'billing-2','host':'10.2.0.4','port':5432}";
+
+    String lines = AddCommandOutput.haproxy(json("{'name':'billing','nodes':[" + nodes + "]}"));
+
+    assertThat(Files.readString(Path.of("../../README.md")))
+        .contains(lines.substring(lines.indexOf("  server")).indent(3));
+  }
+
+  @Test
+  void printsValidationErrorsByField() throws JsonProcessingException {
+    assertThat(
+            AddCommandOutput.refused(
+                json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
+        .isEqualTo("host is away");
+    assertThat(AddCommandOutput.refused(json("{'detail':'Not now.','errors':[]}"))).isEqualTo("Not now.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {":5432", "db1:", "db1:x"})
+  void rejectsInvalidServerAddress(String text) {
+    assertThatThrownBy(() -> ServerArgument.of(text)).isInstanceOf(LauncherException.class);
+  }
+}

@@ -1,0 +1,437 @@
+package org.failoverdashboard.launcher.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.UuidV7;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Tests backup and restore of a populated control database. */
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BackupCommandIT {
+  private static final Time TIME = new SystemTime();
+  private static final Instant NOW = Instant.parse("2026-11-24T12:00:00Z");
+
+  private Path directory;
+  private PostgresServer server;
+  private DataSource control;
+  private Path file;
+  private BackupManifest manifest;
+  private int databases;
+
+  @BeforeAll
+  void backUp() throws Exception {
+    directory = TempDirectories.passable("failover-backup");
+    server = new ControlPostgres(directory).server();
+    control = source("postgres");
+    fill();
+    file = directory.resolve("control.backup");
+    manifest = new BackupWriter(control).write(file, NOW);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    server.stop(StopMode.IMMEDIATE);
+    BinaryCache.deleteTree(directory);
+  }
+
+  private void fill() throws SQLException {
+    UUID cluster = new UUID(0, 1);
+    UUID node = new UUID(0, 2);
+    try (Connection connection = control.getConnection();
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.execute(
+          "insert into region values ('eu', E'Tab\\t and \\\\ line\\n', 50.25, 8, 'eu')");
+      statement.execute(
+          "insert into cluster (id, name, policy, primary_node) values ('%s', 'orders', '{\"a\": 1.50}', '%s')"
+              .formatted(cluster, node));
+      statement.execute(
+          """
+          insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user, db_name, password_encrypted)
+          values ('%s', '%s', 'orders-eu', 'eu', '192.0.2.1', 5432, 'ALLOWED', 'u', 'postgres', '\\x00ff0a')\
+          """
+              .formatted(node, cluster));
+      statement.execute(
+          """
+          insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,
+                                old_position, old_timeline, synchronous_standby_names)
+          values ('%1$s', '%1$s', '%2$s', 1, 'RUNNING', 'dead', 'It died', '%1$s', '0/1', 1, '')\
+          """
+              .formatted(node, cluster));
+      statement.execute(
+          """
+          insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at,
+                                 request_digest)
+          values ('%1$s', '%3$s', 'FAILOVER', 'We must', 'person', 'ann', 'infinity', ''),
+                 ('%2$s', '%3$s', 'FAILOVER', 'Too late', 'person', 'ann', '2026-11-23', '')\
+          """
+              .formatted(new UUID(0, 3), new UUID(0, 4), cluster));
+      statement.execute(
+          """
+          insert into appointment (id, cluster_id, reason, ordered_kind, ordered_by, begins_at,
+                                   ends_at, request_digest)
+          values ('%s', '%s', 'At night', 'person', 'ann', '2027-01-01', '2027-01-02', '')\
+          """
+              .formatted(node, cluster));
+      statement.execute(
+          """
+          insert into region_move (id, kind, place, regions, reason, ordered_kind, ordered_by,
+                                   request_digest)
+          values ('%s', 'EVACUATE', 'eu', '{eu}', 'Works', 'person', 'ann', '')\
+          """
+              .formatted(node));
+      connection.commit();
+    }
+    StandaloneHistory history = new StandaloneHistory(control, "here", TIME);
+    UuidV7 ids = new UuidV7(TIME, new SplittableRandom(7));
+    history.append(
+        IntStream.range(0, 100)
+            .mapToObj(i ->
+                new DomainEvent(
+                    ids.next(),
+                    i % 2 == 0 ? "system" : "cluster:orders",
+                    "test.happened",
+                    NOW.plusMillis(i),
+                    Actor.person("ann"),
+                    null,
+                    "It happened",
+                    Map.of("number", i)))
+            .toList());
+    history.createPartitions(SampleResolution.RAW, NOW.minus(Duration.ofDays(1)), NOW);
+    history.write(
+        IntStream.range(0, 50)
+            .mapToObj(i ->
+                new NodeSample(
+                    new NodeId(node), NOW.plusSeconds(i), true, 7L, 0.1 + i, 3.7, Math.PI * i))
+            .toList());
+  }
+
+  @Test
+  void restoresEveryRow() throws Exception {
+    DataSource restored = restored(file);
+
+    for (BackupManifest.Table table : manifest.tables()) {
+      assertThat(rows(restored, table.name()))
+          .as(table.name())
+          .isEqualTo(rows(control, table.name()));
+    }
+    assertThat(manifest.tables())
+        .extracting(BackupManifest.Table::name)
+        .contains("event", "sample", "node");
+    assertThat(manifest.events()).isEqualTo(100);
+    assertThat(StandaloneHistory.verify(restored, null).ends()).hasToString(manifest.ends());
+    assertThat(rows(restored, "sample")).hasSize(50);
+  }
+
+  @Test
+  void restorePausesAllClustersAndRecordsEvents() throws Exception {
+    PauseAfterRestore pause = pause(manifest);
+    DataSource restored = restored(file, pause);
+    pause.recordEvents(restored);
+
+    assertThat(texts(restored, "select paused_reason from cluster where paused"))
+        .singleElement()
+        .asString()
+        .contains("restored from a backup of 2026-11-24T12:00:00Z");
+    assertThat(texts(restored, "select state from failover")).containsExactly("ABANDONED");
+    assertThat(texts(restored, "select reason from operation where ended_as = 'ABANDONED'"))
+        .containsExactly("We must");
+    assertThat(texts(restored, "select ended_as from appointment")).containsExactly("CALLED_OFF");
+    assertThat(texts(restored, "select held::text from region_move")).containsExactly("true");
+    assertThat(texts(restored, "select type from event order by position desc limit 6"))
+        .containsExactly(
+            "fleet.region_move_changed",
+            "order.abandoned",
+            "order.abandoned",
+            "failover.abandoned",
+            "cluster.paused",
+            "system.restored");
+    assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
+  }
+
+  /** The hour may have come before the restore, and nobody has checked its primary then. */
+  @Test
+  void restoreMakesTimedPauseIndefinite() throws Exception {
+    DataSource source = newDatabase();
+    Flyway.configure().dataSource(source).load().migrate();
+    SqlClient.on(source)
+        .execute(
+            """
+            insert into cluster (id, name, policy, paused, paused_kind, paused_by, paused_at,
+                                 paused_reason, paused_until)
+            values (gen_random_uuid(), 'orders', '{}', true, 'person', 'ann', '2026-11-24 11:00Z',
+                    'New disks', '2026-11-24 13:00Z'),
+                   (gen_random_uuid(), 'billing', '{}', true, 'person', 'ann', '2026-11-24 11:00Z',
+                    'Moved by hand', null)\
+            """);
+    Path backup = directory.resolve("timed.backup");
+    PauseAfterRestore pause = pause(new BackupWriter(source).write(backup, NOW));
+
+    DataSource restored = restored(backup, pause);
+    pause.recordEvents(restored);
+
+    assertThat(texts(restored, "select name from cluster where paused and paused_until is null"))
+        .containsExactlyInAnyOrder("orders", "billing");
+    assertThat(texts(restored, "select paused_reason from cluster order by name"))
+        .satisfiesExactly(
+            untimed -> assertThat(untimed).isEqualTo("Moved by hand"),
+            timed -> assertThat(timed).contains("restored from a backup of"));
+    assertThat(texts(restored, "select stream from event where type = 'cluster.paused'"))
+        .containsExactly("cluster:orders");
+  }
+
+  /** Its rows were written by SQL, and no event tells of them. */
+  @Test
+  void warnsWhenInventoryDiffersFromEvents() throws Exception {
+    InventoryVerification proof = BackupVerifier.proof(restored(file));
+
+    assertThat(BackupCommand.summary(file, manifest, proof))
+        .contains("restored to a scratch database", "cluster:orders", "DOES NOT MATCH ITS EVENTS");
+    assertThat(BackupCommand.summary(file, manifest, new InventoryVerification("{}", "{}", null)))
+        .doesNotContain("DOES NOT MATCH");
+  }
+
+  /** It gives each transaction another session, and what is set for a session to somebody else. */
+  @Test
+  void backupThroughPoolerIsConsistentAndLeavesNoSessionState() throws Exception {
+    assumeTrue(Pooler.installed(), "Debian's package pgbouncer");
+    try (Pooler pooler = new Pooler(directory, server)) {
+      DataSource pooled = pooler.source();
+      try (Connection connection = pooled.getConnection();
+          Connection another = pooled.getConnection()) {
+        for (Connection each : List.of(connection, another)) {
+          each.setAutoCommit(false);
+          each.createStatement().execute("select 1");
+        }
+        connection.rollback();
+        another.rollback();
+        BackupWriter.beginSnapshot(connection);
+        assertThat(text(connection, "show transaction_isolation")).isEqualTo("repeatable read");
+      }
+
+      BackupManifest taken = new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);
+
+      assertThat(taken.tables()).isEqualTo(manifest.tables());
+      for (int session = 0; session < 2 * Pooler.SESSIONS; session++) {
+        assertThat(texts(pooled, "show default_transaction_isolation"))
+            .containsExactly("read committed");
+      }
+    }
+  }
+
+  private static String text(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql)) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+
+  @Test
+  void aDamagedBackupIsRefused() throws Exception {
+    Path cut = directory.resolve("cut.backup");
+    byte[] bytes = Files.readAllBytes(file);
+    Files.write(cut, Arrays.copyOf(bytes, bytes.length - 100));
+    assertRefused(cut, "is damaged");
+
+    Path swapped = changed("swapped.backup", "/tables/region", text -> text.replace("eu", "us"));
+    assertRefused(swapped, "the rows of table region do not match their checksum");
+
+    Path none = directory.resolve("none.backup");
+    Files.writeString(none, "no backup at all");
+    assertRefused(none, "is damaged or is not a Failover Dashboard backup");
+    assertRefused(directory.resolve("nowhere"), "There is no backup");
+  }
+
+  @Test
+  void aBackupOfANewerVersionIsRefused() throws Exception {
+    assertRefused(
+        changed("format.backup", "/manifest.json", json -> with(json, "format", "2")),
+        "newer version of Failover Dashboard (format 2");
+    assertRefused(
+        changed("schema.backup", "/manifest.json", json -> with(json, "schema_version", "99999")),
+        "newer version of Failover Dashboard (schema version 99999");
+  }
+
+  @Test
+  void detectsHistoryThatDiffersFromManifest() throws Exception {
+    String other = manifest.ends().replaceAll("[0-9a-f]{64}", "0".repeat(64));
+
+    assertRefused(
+        changed("ends.backup", "/manifest.json", json -> with(json, "ends", other)),
+        "does not match the backup");
+  }
+
+  @Test
+  void rejectsNonEmptyTargetDatabase() throws Exception {
+    List<String> before = rows(control, "event");
+
+    try (BackupArchive archive = BackupArchive.open(file)) {
+      assertThatThrownBy(() -> new BackupLoader(archive, control).load(asItIs -> {}))
+          .isInstanceOf(LauncherException.class)
+          .hasMessageContaining("already has tables");
+    }
+    assertThat(rows(control, "event")).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"87f18fa", "e3d2d028"})
+  void restoresAndMigratesABackupOfAnEarlierRelease(String release) throws Exception {
+    Path releases = Path.of(System.getProperty("failover.repository", "../.."));
+    Path earlier =
+        releases.resolve("db-migrations/src/test/releases/" + release + "/history.backup");
+    BackupManifest of = manifestOf(earlier);
+    PauseAfterRestore pause = pause(of);
+    DataSource restored = restored(earlier, pause);
+
+    Flyway.configure().dataSource(restored).load().migrate();
+    pause.recordEvents(restored);
+
+    assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
+    assertThat(texts(restored, "select name from cluster where paused")).containsExactly("legacy");
+    assertThat(texts(restored, "select type from event order by position offset " + of.events()))
+        .containsExactly("system.restored");
+  }
+
+  /** The first release that took backups had the tables of version 80. */
+  @Test
+  void restoresOldestBackupFormat() throws Exception {
+    DataSource first = newDatabase();
+    Flyway.configure().dataSource(first).target("80").load().migrate();
+    SqlClient.on(first)
+        .execute(
+            "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
+    Path backup = directory.resolve("first.backup");
+    PauseAfterRestore pause = pause(new BackupWriter(first).write(backup, NOW));
+
+    DataSource restored = restored(backup, pause);
+    Flyway.configure().dataSource(restored).load().migrate();
+    pause.recordEvents(restored);
+
+    assertThat(texts(restored, "select name from cluster where paused")).containsExactly("orders");
+    assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
+  }
+
+  private static PauseAfterRestore pause(BackupManifest manifest) {
+    return new PauseAfterRestore(manifest, new UuidV7(TIME, new SplittableRandom(8)), TIME);
+  }
+
+  private static BackupManifest manifestOf(Path backup) {
+    try (BackupArchive archive = BackupArchive.open(backup)) {
+      return archive.manifest();
+    }
+  }
+
+  private void assertRefused(Path backup, String why) {
+    assertThatThrownBy(() -> restored(backup))
+        .isInstanceOf(LauncherException.class)
+        .hasMessageContaining(why);
+  }
+
+  private DataSource restored(Path backup) throws Exception {
+    return restored(backup, asItIs -> {});
+  }
+
+  private DataSource restored(Path backup, BackupLoader.Amendment amendment) throws Exception {
+    DataSource target = newDatabase();
+    try (BackupArchive archive = BackupArchive.open(backup)) {
+      archive.verify();
+      new BackupLoader(archive, target).load(amendment);
+    }
+    return target;
+  }
+
+  private DataSource newDatabase() throws SQLException {
+    String name = "restored_" + ++databases;
+    SqlClient.on(control).execute("create database " + name);
+    return source(name);
+  }
+
+  private Path changed(String name, String entry, UnaryOperator<String> change) throws Exception {
+    Path copy = Files.copy(file, directory.resolve(name));
+    try (FileSystem zip = FileSystems.newFileSystem(URI.create("jar:" + copy.toUri()), Map.of())) {
+      Path inside = zip.getPath(entry);
+      Files.writeString(inside, change.apply(Files.readString(inside)));
+    }
+    return copy;
+  }
+
+  private static String with(String json, String name, String value) {
+    try {
+      ObjectNode tree = (ObjectNode) new JsonMapper().readTree(json);
+      if (tree.path(name).isNumber()) {
+        tree.put(name, Integer.parseInt(value));
+      } else {
+        tree.put(name, value);
+      }
+      return tree.toString();
+    } catch (JsonProcessingException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static List<String> rows(DataSource source, String table) {
+    return texts(source, "select t::text from " + table + " t order by 1");
+  }
+
+  private static List<String> texts(DataSource source, String sql) {
+    return SqlClient.on(source).texts(sql);
+  }
+
+  private DataSource source(String database) {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(server.jdbcUrl(database));
+    source.setUser("postgres");
+    source.setPassword("secret");
+    return source;
+  }
+}

@@ -1,0 +1,184 @@
+package org.failoverdashboard.launcher.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.zip.ZipFile;
+import javax.sql.DataSource;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.OutdatedControlDatabase;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.launcher.TestEnvironment;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.tukaani.xz.XZInputStream;
+
+/** What release 87f18fa stored, in a PostgreSQL 17 whose programs are in the cache. */
+@EnabledOnOs(
+    value = OS.LINUX,
+    architectures = "amd64",
+    disabledReason = "The build brings the earlier PostgreSQL for Linux on amd64 alone")
+@Tag("slow")
+final class ControlDatabaseUpgradeIT {
+  private static final Time TIME = new SystemTime();
+  private static final Path REPOSITORY =
+      Path.of(System.getProperty("failover.repository", "../.."));
+  private static final Path RELEASE = REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
+  private static final Path BACKUP = RELEASE.resolve("history.backup");
+  private static final String PROGRAMS = "postgres-linux-x86_64.txz";
+
+  private Path directory = Path.of("");
+  private Path cache = Path.of("");
+  private Path control = Path.of("");
+  private Path copy = Path.of("");
+  private Path next = Path.of("");
+  private DashboardServerSettings settings;
+  private PostgresSettings present;
+
+  @BeforeEach
+  void fillEarlierVersion() throws Exception {
+    directory = TempDirectories.passable("failover-upgrade");
+    cache = directory.resolve("cache");
+    control = directory.resolve("control");
+    copy = directory.resolve("control.17");
+    next = directory.resolve("control.next");
+    settings = new DashboardServerSettings(REPOSITORY, directory, 9080, 9443, Map.of(), true);
+    String password = InstallationSecrets.in(directory).controlPassword();
+    present = PostgresSettings.of("control", control, PortAllocator.shared().next(), password);
+
+    Path programs = Files.createDirectories(cache.resolve(PROGRAMS + "-earlier"));
+    unpackEarlierPrograms(programs);
+    try (PostgresServer server = new PostgresServer(present.installedIn(programs), TIME);
+        BackupArchive archive = BackupArchive.open(BACKUP)) {
+      server.start();
+      SqlClient.on(server, "postgres")
+          .execute(
+              "create role failover login password 'secret'",
+              "create database failover owner failover");
+      new BackupLoader(archive, source(server, "failover", "secret")).load(asItIs -> {});
+      server.stop(StopMode.FAST);
+    }
+  }
+
+  private static void unpackEarlierPrograms(Path home) throws Exception {
+    Process tar =
+        new ProcessBuilder("tar", "-x", "-C", home.toString()).redirectErrorStream(true).start();
+    try (ZipFile jar = new ZipFile("target/earlier-postgres.jar");
+        XZInputStream programs = new XZInputStream(jar.getInputStream(jar.getEntry(PROGRAMS)));
+        OutputStream into = tar.getOutputStream()) {
+      programs.transferTo(into);
+    }
+    assertThat(tar.waitFor()).isZero();
+  }
+
+  private static DataSource source(PostgresServer server, String user, String password) {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(server.jdbcUrl("failover"));
+    source.setUser(user);
+    source.setPassword(password);
+    return source;
+  }
+
+  @AfterEach
+  void remove() throws IOException {
+    BinaryCache.deleteTree(directory);
+  }
+
+  private void start() {
+    ControlDatabaseUpgrade.run(settings, TestEnvironment.here(), new BinaryCache(cache));
+  }
+
+  private void assertAllIsThere() throws Exception {
+    assertThat(control.resolve("PG_VERSION")).hasContent("18");
+    assertThat(next).doesNotExist();
+    JsonNode expected = new JsonMapper().readTree(RELEASE.resolve("expected.json").toFile());
+    JsonNode last = expected.path("last_event");
+    try (PostgresServer server = new PostgresServer(present, TIME);
+        BackupArchive before = BackupArchive.open(BACKUP)) {
+      server.start();
+      DataSource source = source(server, present.superuser(), present.password());
+      try (Connection connection = source.getConnection();
+          Statement statement = connection.createStatement();
+          ResultSet events =
+              statement.executeQuery(
+                  "select id from event where stream not like 'view:%' and position <= "
+                      + last.path("position")
+                      + " order by position")) {
+        int count = 0;
+        String id = "";
+        while (events.next()) {
+          count++;
+          id = events.getString(1);
+        }
+        assertThat(count).isEqualTo(expected.path("events").asInt());
+        assertThat(id).isEqualTo(last.path("id").asText());
+      }
+      BackupManifest now = new BackupWriter(source).write(directory.resolve("now.backup"), TIME.now());
+      assertThat(now.tables()).isEqualTo(before.manifest().tables());
+      assertThat(now.ends()).isEqualTo(before.manifest().ends());
+      server.stop(StopMode.FAST);
+    }
+  }
+
+  @Test
+  void theNextVersionTakesOverAndTheCopyGoesOnceItIsProved() throws Exception {
+    ControlDatabaseUpgrade.run(
+        settings, TestEnvironment.here(), new BinaryCache(directory.resolve("emptied")));
+    assertThat(control.resolve("PG_VERSION")).as("its programs are gone").hasContent("17");
+
+    start();
+    assertAllIsThere();
+
+    start();
+    assertThat(copy.resolve("PG_VERSION")).as("not proved yet").hasContent("17");
+
+    OutdatedControlDatabase.confirmUpgrade(settings);
+    assertThat(copy).exists();
+    start();
+    assertThat(copy).doesNotExist();
+    assertAllIsThere();
+  }
+
+  /** What is on the disk then; the directories are given the places that they had. */
+  @Test
+  void aStartThatWasEndedAnywhereIsEndedByTheNextOne() throws Exception {
+    Files.createDirectories(directory.resolve("control.new/base"));
+    Files.writeString(control.resolve("upgrade.backup"), "half");
+    start();
+    assertAllIsThere();
+
+    Files.move(control, next);
+    start();
+    assertThat(copy).exists();
+    assertAllIsThere();
+
+    Files.move(control, next);
+    Files.move(copy, control);
+    start();
+    assertThat(copy).exists();
+    assertAllIsThere();
+  }
+}

@@ -1,0 +1,40 @@
+package org.failoverdashboard.launcher.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.StartCommand;
+import org.failoverdashboard.launcher.TestEnvironment;
+import org.junit.jupiter.api.Test;
+
+/** {@code ./failover restore} into the embedded PostgreSQL. */
+final class RestoreCommandIT {
+  private static final Path BACKUP =
+      Path.of(System.getProperty("failover.repository", "../.."))
+          .resolve("db-migrations/src/test/releases/87f18fa/history.backup");
+
+  @Test
+  void whatWasRestoredIsBackedUpBeforeTheProgramHasStarted() throws Exception {
+    Path directory = TempDirectories.passable("failover-restore");
+    Path data = directory.resolve("data");
+    CommandContext commandContext = TestEnvironment.here();
+    try (BackupArchive archive = BackupArchive.open(BACKUP)) {
+      RestoreCommand.run(List.of(BACKUP.toString(), "--data", data.toString()), commandContext);
+
+      try (ControlDatabaseHandle control =
+          ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+        BackupManifest again =
+            new BackupWriter(control.dataSource())
+                .write(directory.resolve("again.backup"), commandContext.time().now());
+        assertThat(again.events()).isGreaterThan(archive.manifest().events());
+      }
+    } finally {
+      BinaryCache.deleteTree(directory);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package org.failoverdashboard.monitoring.api.observations;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last replication message that a standby received.
+ *
+ * @param atNanos when it arrived, on this instance's monotonic clock. Never earlier than the true
+ *     time, so that an outage is not overstated: the standby's clock may jump, so a new message's
+ *     age is capped at the time since the previous probe
+ * @param from the standby's upstream address; null if it is not reported
+ */
+public record LastWalMessage(long atNanos, @Nullable HostPort from) {
+
+  /** Extracts the last message from a probe; empty without a WAL receiver or a new message. */
+  static Optional<LastWalMessage> in(Observation observation, @Nullable Observation before) {
+    return observation.answer().flatMap(state -> in(observation, state, before));
+  }
+
+  private static Optional<LastWalMessage> in(
+      Observation observation, ServerState state, @Nullable Observation before) {
+    ServerState.Receiver receiver = state.receiver();
+    if (receiver == null || receiver.lastMessageAge() == null) {
+      return Optional.empty();
+    }
+    long answeredAt = observation.atNanos() + state.roundTrip().toNanos();
+    ServerState.Receiver known = before == null ? null : receiver(before);
+    if (before == null || known == null) {
+      return Optional.of(new LastWalMessage(answeredAt - age(receiver), receiver.from()));
+    }
+    if (known.lastMessageAt() != null && known.lastMessageAt().equals(receiver.lastMessageAt())) {
+      return Optional.empty();
+    }
+    long sinceBefore = Math.max(0, answeredAt - before.atNanos());
+    return Optional.of(
+        new LastWalMessage(answeredAt - Math.min(sinceBefore, age(receiver)), receiver.from()));
+  }
+
+  private static long age(ServerState.Receiver receiver) {
+    Duration age = receiver.lastMessageAge();
+    return age == null || age.isNegative() ? 0 : age.toNanos();
+  }
+
+  private static ServerState.@Nullable Receiver receiver(Observation observation) {
+    return observation.answer().map(ServerState::receiver).orElse(null);
+  }
+}

@@ -1,0 +1,116 @@
+package org.failoverdashboard.monitoring.api.observations;
+
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of WAL replay on a standby, and what is delaying it.
+ *
+ * <p>After a start, {@code pg_last_wal_receive_lsn()} is null until the standby has replayed all
+ * local WAL and begun to stream (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable};
+ * manual, 26.2.2). Until then it reports less WAL than it has flushed and confirmed.
+ *
+ * @param complete whether it has reached the end of its local WAL since it started
+ * @param held the end of the last record that it has ever reported on its timeline
+ * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
+ */
+public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUpBy) {
+  /** SQL for a process's wait event in {@code pg_stat_get_activity}. */
+  public static final String WAITS_FOR = "coalesce(wait_event_type || '/' || wait_event, '')";
+
+  /**
+   * SQL for the startup process's wait event, as {@code type/event}. The value is empty if it is
+   * not waiting, or waits for a command before version 15, and null without {@code pg_monitor}.
+   */
+  public static final String STARTUP =
+      "(select %s from pg_stat_get_activity(null) where backend_type = 'startup')"
+          .formatted(WAITS_FOR);
+
+  /** The wait event of {@code restore_command}, since PostgreSQL 15. */
+  public static final String RESTORING = "IPC/RestoreCommand";
+
+  /** The wait event of {@code recovery_end_command}, since PostgreSQL 15. */
+  private static final String ENDING = "IPC/RecoveryEndCommand";
+
+  /** Matches the wait events of recovery conflicts (PostgreSQL's standby.c), in Java and in SQL. */
+  public static final String CONFLICT = "^(IPC/RecoveryConflict|Lock/|Buffer)";
+
+  /**
+   * The {@link #heldUpBy} value for a recovery conflict. This text and {@link #BY_DELAY} are
+   * compared with stored snapshots, so they must not change.
+   */
+  public static final String BY_SESSIONS = "sessions of clients hold its replay up";
+
+  private static final String BY_DELAY = "its replay is delayed by ";
+
+  private static final Pattern IN_CONFLICT = Pattern.compile(CONFLICT);
+
+  /** The wait events of a standby that has replayed all available WAL, since PostgreSQL 13. */
+  private static final Set<String> AT_THE_END =
+      Set.of("RecoveryWalStream", "RecoveryRetrieveRetryInterval");
+
+  /** In bytes, {@code XLOG_BLCKSZ}. */
+  static final int PAGE = 8192;
+
+  /** A backlog, in bytes, that takes several seconds to replay. */
+  private static final long LARGE_BACKLOG_BYTES = 256L << 20;
+
+  /**
+   * @param received {@code pg_last_wal_receive_lsn()}; null if nothing was received yet
+   * @param startup the value of {@link #STARTUP}; null if it was not queried
+   * @param delay {@code recovery_min_apply_delay}, as {@code SHOW} prints it
+   */
+  public static ReplayProgress of(
+      @Nullable Lsn received, Lsn replayed, @Nullable String startup, @Nullable String delay) {
+    String waitsFor = startup == null ? "" : startup;
+    Lsn end = received == null ? replayed : received.max(replayed);
+    boolean complete =
+        received != null || AT_THE_END.contains(waitsFor.substring(waitsFor.indexOf('/') + 1));
+    return new ReplayProgress(
+        complete,
+        lastRecord(end, replayed),
+        heldUpBy(waitsFor, delay, end.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES));
+  }
+
+  /**
+   * Returns the end of the last record that a standby is certain to have in full. WAL is sent up to
+   * a record or page boundary (PostgreSQL's walsender.c, {@code XLogSendPhysical}, and xlog.c,
+   * {@code XLogBackgroundFlush}). A page boundary may split a record, whose first part is discarded
+   * on restart.
+   */
+  static Lsn lastRecord(Lsn flushed, Lsn replayed) {
+    return flushed.bytes() % PAGE == 0 ? replayed : flushed.max(replayed);
+  }
+
+  private static @Nullable String heldUpBy(String waitsFor, @Nullable String delay, boolean much) {
+    if (waitsFor.equals(RESTORING)) {
+      return "its restore_command is running";
+    }
+    if (waitsFor.equals(ENDING)) {
+      return "its recovery_end_command is running";
+    }
+    if (IN_CONFLICT.matcher(waitsFor).find()) {
+      return BY_SESSIONS;
+    }
+    if (delay != null && !delay.equals("0")) {
+      return BY_DELAY + delay + " (recovery_min_apply_delay)";
+    }
+    return much ? "it has more than " + (LARGE_BACKLOG_BYTES >> 20) + " MB of WAL to replay" : null;
+  }
+
+  /**
+   * Whether the cause of the delay is {@code recovery_min_apply_delay}.
+   *
+   * @param heldUpBy a value of {@link #heldUpBy}
+   */
+  public static boolean isDelay(@Nullable String heldUpBy) {
+    return heldUpBy != null && heldUpBy.startsWith(BY_DELAY);
+  }
+
+  /** Returns a copy that includes a position reached earlier on the same timeline. */
+  ReplayProgress withEarlierPosition(Lsn before) {
+    return new ReplayProgress(complete, held.max(before), heldUpBy);
+  }
+}

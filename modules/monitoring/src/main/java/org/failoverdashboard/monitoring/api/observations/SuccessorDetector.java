@@ -1,0 +1,465 @@
+package org.failoverdashboard.monitoring.api.observations;
+
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects from probe results whether another node has replaced the published primary. All methods
+ * are pure.
+ *
+ * <p>A later timeline is not sufficient, because a restored backup also starts one (PostgreSQL
+ * manual, 26.3.6 "Timelines"). A writable node is a successor only if it holds all known WAL of the
+ * primary, or if the cluster already follows it.
+ */
+public final class SuccessorDetector {
+  /**
+   * A primary may be seen in the middle of a record, since its WAL is written by whole pages
+   * (xlog.c, {@code XLogBackgroundFlush}); the next timeline begins after the last whole record
+   * (xlogrecovery.c, {@code FinishWalRecovery}).
+   */
+  private static final int PAGE_OF_WAL = 8_192;
+
+  /** Failures of a server that may still serve other clients. */
+  private static final Set<FailureKind> SERVING =
+      EnumSet.of(
+          FailureKind.AUTHENTICATION,
+          FailureKind.NO_PASSWORD,
+          FailureKind.UNTRUSTED,
+          FailureKind.TOO_MANY_CONNECTIONS,
+          FailureKind.ERROR);
+
+  private SuccessorDetector() {}
+
+  /**
+   * Returns the node that has replaced the published primary, if any.
+   *
+   * @param diagnosis the diagnosis of the published primary
+   * @param nowNanos the monotonic clock of the observing instance
+   */
+  public static Optional<NodeObservations> of(
+      ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
+    NodeObservations primary = seen.primary().orElse(null);
+    if (primary == null) {
+      return Optional.empty();
+    }
+    Optional<NodeObservations> before = seenBefore(seen, nowNanos);
+    if (before.isPresent()) {
+      return before;
+    }
+    List<NodeObservations> successors =
+        otherWritableNodes(seen).stream()
+            .filter(writer -> isCopy(primary, writer))
+            .filter(writer -> succeeds(seen, primary, writer, diagnosis, nowNanos))
+            .toList();
+    return successors.size() == 1 ? Optional.of(successors.getFirst()) : Optional.empty();
+  }
+
+  /** Returns the observations with the current successor stored in them. */
+  public static ClusterObservations withSuccessor(
+      ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
+    return seen.withSuccessor(of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
+  }
+
+  /**
+   * Returns a second writable node that was promoted before the published primary started. Without
+   * a witness, it may be either a successor or a restored copy.
+   */
+  public static Optional<NodeObservations> possibleSuccessor(ClusterObservations seen) {
+    NodeObservations primary = seen.primary().filter(NodeObservations::acceptsWrites).orElse(null);
+    if (primary == null || seen.successor() != null) {
+      return Optional.empty();
+    }
+    List<NodeObservations> followers =
+        seen.others().stream().filter(node -> follows(seen, node, primary)).toList();
+    return otherWritableNodes(seen).stream()
+        .filter(writer -> isCopy(primary, writer) && !isIndependentCopy(primary, writer))
+        .filter(writer -> startedAfterPromotionOf(primary, writer))
+        .filter(writer -> followers.stream().allMatch(it -> startedAfterPromotionOf(it, writer)))
+        .findFirst();
+  }
+
+  /** Returns the writable nodes other than the published primary. */
+  public static List<NodeObservations> otherWritableNodes(ClusterObservations seen) {
+    return seen.others().stream().filter(NodeObservations::acceptsWrites).toList();
+  }
+
+  /**
+   * Returns a standby that was promoted externally while the published primary accepted no writes,
+   * even if it lacks data or is unresponsive. Unfencing the primary would then create two writers.
+   */
+  public static Optional<NodeObservations> externallyPromoted(ClusterObservations seen) {
+    return allExternallyPromoted(seen).findFirst();
+  }
+
+  /** Returns every node that qualifies for {@link #externallyPromoted}. */
+  public static Stream<NodeObservations> allExternallyPromoted(ClusterObservations seen) {
+    NodeObservations primary = seen.primary().filter(it -> !it.acceptsWrites()).orElse(null);
+    if (primary == null || primary.lastKnown().isEmpty()) {
+      return Stream.empty();
+    }
+    int left = primary.lastKnown().get().timeline();
+    boolean answers = primary.current().isPresent();
+    return seen.others().stream()
+        .filter(writer ->
+            writer.acceptsWrites()
+                ? promotedAfterPrimaryLoss(seen, writer) || wasStandby(writer) || tookOver(writer)
+                : answers && wrote(writer) && tookOver(writer))
+        .filter(writer -> isCopy(primary, writer) && timeline(writer) > left);
+  }
+
+  /** Whether the node accepted writes when it last responded. */
+  private static boolean wrote(NodeObservations node) {
+    return node.lastKnown().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
+  }
+
+  /** Excludes a restored backup, which requires a restart. */
+  private static boolean wasStandby(NodeObservations writer) {
+    return writer.rise() != null && writer.rise().standby() != null;
+  }
+
+  /** Whether it was promoted, and the published primary took no writes since. */
+  private static boolean tookOver(NodeObservations writer) {
+    return writer.rise() != null && writer.rise().wasStandby() && !writer.rise().beside();
+  }
+
+  /**
+   * A detected successor keeps its role until it is published, even if it restarts or the former
+   * primary returns.
+   */
+  private static Optional<NodeObservations> seenBefore(ClusterObservations seen, long nowNanos) {
+    return Optional.ofNullable(seen.successor())
+        .filter(successor -> !successor.equals(seen.cluster().primary()))
+        .flatMap(seen::node)
+        .filter(SuccessorDetector::wrote)
+        .filter(node ->
+            nowNanos - node.unusableSince().orElse(nowNanos) < seen.staleAfter().toNanos()
+                || (seen.primary()
+                        .filter(old -> old.acceptsWrites() && timeline(old) < timeline(node))
+                        .isPresent()
+                    && otherWritableNodes(seen).stream().noneMatch(it -> timeline(it) > timeline(node))));
+  }
+
+  private static boolean succeeds(
+      ClusterObservations seen,
+      NodeObservations primary,
+      NodeObservations writer,
+      Diagnosis.Kind diagnosis,
+      long nowNanos) {
+    if (primary.acceptsWrites() && diagnosis != Diagnosis.Kind.PRIMARY_DEAD) {
+      return !isIndependentCopy(primary, writer)
+          && othersFollow(seen, writer)
+          && startedAfterPromotionOf(primary, writer);
+    }
+    boolean standby = primary.current().filter(ServerState::inRecovery).isPresent();
+    if (standby && follows(seen, primary, writer)) {
+      return true;
+    }
+    if (isIndependentCopy(primary, writer)) {
+      return false;
+    }
+    boolean givenUp =
+        diagnosis == Diagnosis.Kind.PRIMARY_DEAD || diagnosis == Diagnosis.Kind.NO_PRIMARY;
+    boolean followed = othersFollow(seen, writer) || isLedElsewhere(seen, writer);
+    return givenUp
+        ? followed || holdsAll(seen, primary, writer)
+        : lostForLong(seen, primary, nowNanos)
+            && (followed
+                || (diagnosis == Diagnosis.Kind.PRIMARY_SUSPECTED
+                    && replacesWithoutWitness(seen, primary, writer)));
+  }
+
+  /**
+   * Whether a manual promotion replaces a primary whose failure no standby can confirm, as behind a
+   * cascade or with two nodes. The node must hold all known WAL. Unless the primary's processes
+   * ended, the node must also have lost its WAL stream before the promotion: otherwise only this
+   * instance may have lost the primary.
+   */
+  private static boolean replacesWithoutWitness(
+      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
+    ServerState asStandby = writer.rise() == null ? null : writer.rise().standby();
+    boolean lostStream =
+        asStandby != null && (asStandby.receiver() == null || !asStandby.receiver().streaming());
+    boolean ended =
+        primary
+            .failure()
+            .filter(failed -> failed.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)
+            .isPresent();
+    return (ended || lostStream)
+        && seen.others().stream().noneMatch(node -> follows(seen, node, primary))
+        && holdsAllKnownWal(seen, primary, writer);
+  }
+
+  private static boolean holdsAllKnownWal(
+      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
+    return promotedAfterPrimaryLoss(seen, writer)
+        && holdsAll(seen, primary, writer)
+        && !standbysHoldMore(seen, timeline(primary), writer);
+  }
+
+  /** An external failover manager has already accepted any data loss. */
+  private static boolean isLedElsewhere(ClusterObservations seen, NodeObservations writer) {
+    return seen.ledElsewhere()
+        && promotedAfterPrimaryLoss(seen, writer)
+        && allExternallyPromoted(seen).anyMatch(writer::equals);
+  }
+
+  /**
+   * Whether the node is an independent copy, promoted while the primary kept running. If the
+   * promotion time is unreadable, concurrent writability on a later timeline is sufficient.
+   */
+  private static boolean isIndependentCopy(NodeObservations primary, NodeObservations writer) {
+    NodeObservations.ObservedPromotion observedPromotion = writer.rise();
+    return observedPromotion != null
+        && (observedPromotion.apart()
+            || (observedPromotion.beside()
+                && writer.promotedAt().isEmpty()
+                && timeline(writer) > timeline(primary)));
+  }
+
+  /**
+   * Whether the node started after the writer's promotion. For the published primary, this means
+   * that the records are outdated.
+   */
+  private static boolean startedAfterPromotionOf(NodeObservations node, NodeObservations writer) {
+    Instant promoted = timeline(writer) > timeline(node) ? writer.promotedAt().orElse(null) : null;
+    Observation looked = node.latest();
+    return promoted != null
+        && looked != null
+        && node.current()
+            .filter(state -> looked.toLocalClock(state.startedAt()).isAfter(promoted))
+            .isPresent();
+  }
+
+  /** Without witnesses, the primary is never diagnosed as dead, so the duration decides. */
+  private static boolean lostForLong(
+      ClusterObservations seen, NodeObservations primary, long nowNanos) {
+    long silent = nowNanos - primary.unusableSince().orElse(nowNanos);
+    return silent >= seen.cluster().policy().silenceLimit().toNanos()
+        && primary.failure().filter(failed -> mayBeDead(failed.kind().meaning())).isPresent();
+  }
+
+  private static boolean mayBeDead(FailureKind.Meaning meaning) {
+    return meaning == FailureKind.Meaning.DEAD_AT_ONCE
+        || meaning == FailureKind.Meaning.DEAD_AFTER_SILENCE;
+  }
+
+  /**
+   * Whether the writer holds all WAL last seen on the primary, judged by its position as a standby
+   * or by its timeline history. The history is not sufficient for a node that was writable
+   * alongside the primary.
+   */
+  private static boolean holdsAll(
+      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
+    ServerState last = primary.lastKnown().orElse(null);
+    if (last == null || timeline(writer) <= last.timeline()) {
+      return false;
+    }
+    Optional<WalLineage.Fork> fork = seen.fork(writer);
+    if (receivedAll(writer, last)) {
+      return fork.isEmpty()
+          || (fork.get().timeline() == last.timeline()
+              && last.position().bytesAheadOf(fork.get().at()) < PAGE_OF_WAL);
+    }
+    // Two promotions can produce the same timeline ID, so the primary's history is needed.
+    boolean known = primary.lineage().isPresent() || last.timeline() == 1;
+    return known
+        && writer.lineage().isPresent()
+        && fork.isEmpty()
+        && !wroteBeside(primary, writer)
+        && !standbysHoldMore(seen, last.timeline(), writer);
+  }
+
+  /** The standbys may have replayed WAL that the primary wrote after its last probe. */
+  private static boolean standbysHoldMore(
+      ClusterObservations seen, int timeline, NodeObservations writer) {
+    Lsn left =
+        writer.lineage().stream()
+            .flatMap(way -> way.history().ended().stream())
+            .filter(ended -> ended.timeline() == timeline)
+            .map(TimelineHistory.Ended::at)
+            .findFirst()
+            .or(() ->
+                Optional.ofNullable(writer.rise())
+                    .map(NodeObservations.ObservedPromotion::standby)
+                    .map(ServerState::position))
+            .orElse(null);
+    return left != null
+        && seen.others().stream()
+            .filter(other -> other != writer)
+            .flatMap(other -> other.lastKnown().stream())
+            .filter(state -> state.inRecovery() && state.timeline() == timeline)
+            .anyMatch(state -> state.replayed().compareTo(left) > 0);
+  }
+
+  private static boolean receivedAll(NodeObservations writer, ServerState last) {
+    ServerState standby = writer.rise() == null ? null : writer.rise().standby();
+    return standby != null
+        && standby.timeline() == last.timeline()
+        && standby.position().compareTo(last.position()) >= 0;
+  }
+
+  /** The probes of the two nodes may have completed out of order. */
+  private static boolean wroteBeside(NodeObservations primary, NodeObservations writer) {
+    NodeObservations.ObservedPromotion observedPromotion = writer.rise();
+    Observation last = primary.lastAnswer();
+    return observedPromotion != null
+        && (observedPromotion.beside()
+            || (wrote(primary) && last != null && last.atNanos() - observedPromotion.sinceNanos() >= 0));
+  }
+
+  /** Whether the node became writable only after the published primary was lost. */
+  public static boolean promotedAfterPrimaryLoss(ClusterObservations seen, NodeObservations writer) {
+    return seen.primary()
+        .filter(primary -> primary.lastAnswer() != null)
+        .filter(primary -> !wroteBeside(primary, writer))
+        .isPresent();
+  }
+
+  /** Whether at least one standby responds, and all that respond stream from the writer. */
+  private static boolean othersFollow(ClusterObservations seen, NodeObservations writer) {
+    List<NodeObservations> standbys =
+        seen.others().stream()
+            .filter(node -> node.current().filter(ServerState::inRecovery).isPresent())
+            .toList();
+    return !standbys.isEmpty() && standbys.stream().allMatch(node -> follows(seen, node, writer));
+  }
+
+  /** Whether a standby streams from that writer, directly or through other standbys. */
+  private static boolean follows(
+      ClusterObservations seen, NodeObservations standby, NodeObservations writer) {
+    NodeObservations at = standby;
+    for (int hops = 0; hops < seen.nodes().size(); hops++) {
+      ServerState.Receiver receiver =
+          at.current()
+              .map(ServerState::receiver)
+              .filter(ServerState.Receiver::streaming)
+              .orElse(null);
+      if (receiver == null) {
+        return false;
+      }
+      NodeObservations from = sender(seen, receiver.from()).orElse(null);
+      if (from == null) {
+        // It may call its upstream by an address that the inventory does not know.
+        return seen.sends(writer, at);
+      }
+      if (from == writer) {
+        return true;
+      }
+      at = from;
+    }
+    return false;
+  }
+
+  private static Optional<NodeObservations> sender(
+      ClusterObservations seen, @Nullable HostPort address) {
+    return seen.nodes().stream()
+        .filter(node ->
+            node.node().replicationAddress().equals(address)
+                || node.node().address().equals(address))
+        .findFirst();
+  }
+
+  /**
+   * Whether a former primary is running again but rejects probes, so that it may accept writes
+   * undetected.
+   */
+  public static boolean mayAcceptWrites(ClusterObservations seen, NodeObservations node) {
+    boolean wasPrimary =
+        node.lastAnswer() == null ? seen.replaced().contains(node.node().id()) : wrote(node);
+    return wasPrimary
+        && rejectsProbes(node)
+        && !node.node().maintenance()
+        && !node.node().id().equals(seen.cluster().primary())
+        && seen.primary().filter(primary -> seen.sends(primary, node)).isEmpty()
+        && !isOneOfItsReceivers(seen, node);
+  }
+
+  /**
+   * Whether the primary has an extra WAL sender with this node's name. The node was then rebuilt as
+   * a standby, and its pg_hba.conf rejects probes.
+   */
+  private static boolean isOneOfItsReceivers(ClusterObservations seen, NodeObservations node) {
+    long others =
+        seen.others().stream()
+            .filter(other -> other != node)
+            .filter(other -> other.receiverName().equalsIgnoreCase(node.receiverName()))
+            .count();
+    return node.failure().filter(failed -> failed.kind() == FailureKind.AUTHENTICATION).isPresent()
+        && seen.sendersTo(node).size() > others;
+  }
+
+  /** Whether the node rejects probes but may serve other clients. */
+  public static boolean rejectsProbes(NodeObservations node) {
+    return node.failure().filter(failed -> SERVING.contains(failed.kind())).isPresent();
+  }
+
+  private static boolean isCopy(NodeObservations primary, NodeObservations writer) {
+    Optional<String> database = primary.lastKnown().map(ServerState::systemIdentifier);
+    return database.isEmpty()
+        || database.equals(writer.lastKnown().map(ServerState::systemIdentifier));
+  }
+
+  private static int timeline(NodeObservations node) {
+    return node.lastKnown().map(ServerState::timeline).orElse(0);
+  }
+
+  /**
+   * Explains why each other writable node is not adopted. Returns clauses to append to a message,
+   * or an empty string.
+   */
+  public static String whyNoSuccessor(ClusterObservations seen) {
+    Stream<String> silent =
+        externallyPromoted(seen).filter(node -> !node.acceptsWrites()).stream()
+            .map(node -> node.node().name() + " was promoted in its place and is not responding");
+    List<String> others =
+        Stream.concat(
+                otherWritableNodes(seen).stream()
+                    .map(stray -> stray.node().name() + " " + whyNotAdopted(seen, stray)),
+                silent)
+            .toList();
+    return others.isEmpty()
+        ? ""
+        : others.stream()
+            .map(other -> "; " + other)
+            .collect(Collectors.joining("", "", "; adopt the node whose data you want to keep"));
+  }
+
+  /** Explains why a writable node is not adopted, as a clause that follows its name. */
+  public static String whyNotAdopted(ClusterObservations seen, NodeObservations writer) {
+    NodeObservations primary = seen.primary().orElse(null);
+    if (primary == null) {
+      return "is one of several nodes that accept writes";
+    }
+    String name = primary.node().name();
+    if (!isCopy(primary, writer)) {
+      return "accepts writes and has a different system identifier than " + name;
+    }
+    if (primary.current().isEmpty() && holdsAllKnownWal(seen, primary, writer)) {
+      return "accepts writes and holds all known WAL, but %s may still be running".formatted(name);
+    }
+    if (seen.fork(writer).isEmpty() && standbysHoldMore(seen, timeline(primary), writer)) {
+      return "accepts writes, but lacks WAL that another standby received from " + name;
+    }
+    String last =
+        primary
+            .lastKnown()
+            .filter(state -> primary.current().isEmpty())
+            .map(state -> ", last seen at " + state.position())
+            .orElse("");
+    return seen.fork(writer)
+        .map(fork ->
+            "accepts writes, and its history diverges from %s's on timeline %d at %s%s"
+                .formatted(name, fork.timeline(), fork.at(), last))
+        .orElseGet(() ->
+            "accepts writes on timeline %d, but is not known to hold all of %s's history%s"
+                .formatted(timeline(writer), name, last));
+  }
+}

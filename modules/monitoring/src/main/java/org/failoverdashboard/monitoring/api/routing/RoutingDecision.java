@@ -1,0 +1,102 @@
+package org.failoverdashboard.monitoring.api.routing;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a load balancer may route to a node.
+ *
+ * <p>Invariant: in one cluster view at most one node is usable for writes: the published primary,
+ * or its observed successor. Routing to a successor needs no record, so it works while the cluster
+ * is paused or the control database is unavailable.
+ *
+ * @param why the reason; contains no address or server message, because the endpoint is
+ *     unauthenticated
+ */
+public record RoutingDecision(boolean usable, String why) {
+
+  /**
+   * @param maxLag only for {@link TrafficType#REPLICA}; null leaves it to the policy's warning
+   */
+  public static RoutingDecision of(
+      ClusterView cluster, NodeView node, TrafficType trafficType, @Nullable MaxLag maxLag) {
+    return switch (trafficType) {
+      case PRIMARY -> primary(cluster, node);
+      case REPLICA -> replica(node, maxLag);
+      case ANY -> any(cluster, node);
+    };
+  }
+
+  private static RoutingDecision primary(ClusterView cluster, NodeView node) {
+    if (node.id().equals(cluster.successor()) && serves(node)) {
+      return yes(node, "takes writes in the place of the primary of term " + cluster.term());
+    }
+    if (cluster.successor() != null || !node.id().equals(cluster.primary())) {
+      return no(node, "is not the primary of term " + cluster.term());
+    }
+    return serves(node)
+        ? yes(node, "is the primary of term " + cluster.term())
+        : no(node, "is the published primary, but " + node.state());
+  }
+
+  /** A primary in maintenance still gets traffic, because clients have no alternative. */
+  public static boolean serves(NodeView node) {
+    return node.state() == NodeState.PRIMARY
+        || (node.state() == NodeState.MAINTENANCE
+            && node.role().equals("primary")
+            && !node.unresponsive());
+  }
+
+  private static RoutingDecision replica(NodeView node, @Nullable MaxLag maxLag) {
+    if (maxLag == null) {
+      return node.state() == NodeState.STREAMING
+          ? yes(node, "streams")
+          : no(node, "is " + node.state());
+    }
+    if (!streams(node)) {
+      return no(node, "is " + node.state());
+    }
+    return maxLag.allows(node)
+        ? yes(node, "streams within the lag asked for")
+        : no(node, "streams, but is too far behind or its lag is unknown");
+  }
+
+  private static RoutingDecision any(ClusterView cluster, NodeView node) {
+    return streams(node) ? yes(node, "streams") : primary(cluster, node);
+  }
+
+  private static boolean streams(NodeView node) {
+    return node.state() == NodeState.STREAMING || node.state() == NodeState.LAGGING;
+  }
+
+  private static RoutingDecision yes(NodeView node, String why) {
+    return new RoutingDecision(true, node.name() + " " + why + ".");
+  }
+
+  private static RoutingDecision no(NodeView node, String why) {
+    return new RoutingDecision(false, node.name() + " " + why + ".");
+  }
+
+  /** What a load balancer wants a node for. */
+  public enum TrafficType {
+    /** Writes. */
+    PRIMARY,
+    /** Reads that may be a little old. */
+    REPLICA,
+    /** Reads from any available node. */
+    ANY;
+
+    public static Optional<TrafficType> named(String text) {
+      return Stream.of(values()).filter(value -> value.word().equals(text)).findFirst();
+    }
+
+    private String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+}

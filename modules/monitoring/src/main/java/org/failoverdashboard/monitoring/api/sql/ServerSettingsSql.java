@@ -1,0 +1,187 @@
+package org.failoverdashboard.monitoring.api.sql;
+
+import java.util.List;
+
+/**
+ * SQL fragments that read server-wide settings and their role and database overrides. {@code
+ * current_setting} alone returns the session's value after those overrides (PostgreSQL manual,
+ * 20.1.3).
+ */
+public final class ServerSettingsSql {
+  /** True if the session's role or database overrides the read-only default. */
+  public static final String OVERRIDDEN = overridden("default_transaction_read_only");
+
+  /**
+   * Where the session can read the server's read-only default: {@code session}, {@code files}, or
+   * {@code nowhere} if it lacks the privileges.
+   */
+  public static final String READ_ONLY_SOURCE = source(OVERRIDDEN);
+
+  /** The same for {@code synchronous_commit}. */
+  public static final String COMMIT_SOURCE = source(overridden("synchronous_commit"));
+
+  /** The placeholder for an unreadable {@code synchronous_commit}. */
+  public static final String UNREAD = "unread";
+
+  /** The prefix of {@code synchronous_standby_names} on a fenced server. */
+  private static final String FENCE = "\"failover-dashboard: nobody, ";
+
+  /** Whether the server is fenced. Needs no privileges. */
+  public static final String FENCED =
+      "(current_setting('synchronous_standby_names') like '" + FENCE + "%')";
+
+  /**
+   * Selects the role and database overrides of read-only mode and synchronous commit: {@code owner}
+   * in {@code ALTER} syntax, {@code name}, {@code value} and {@code off}. Omits owners that cannot
+   * have sessions.
+   */
+  public static final String OF_OWNERS =
+      """
+      select s.setrole, s.setdatabase,
+             case when s.setrole = 0 and s.setdatabase <> 0 then format('DATABASE %I', d.datname)
+               else 'ROLE ' || coalesce(quote_ident(r.rolname), 'ALL')
+                 || coalesce(' IN DATABASE ' || quote_ident(d.datname), '') end as owner,
+             c.name, c.value,
+             case c.name
+               when 'default_transaction_read_only' then not c.value::bool
+               when 'synchronous_commit'
+                 then c.value in ('off', 'local', 'false', 'no', '0') end as off
+      from pg_db_role_setting s
+      cross join lateral (select split_part(one, '=', 1) as name,
+                                 lower(substr(one, strpos(one, '=') + 1)) as value
+                          from unnest(s.setconfig) one) c
+      left join pg_roles r on r.oid = s.setrole
+      left join pg_database d on d.oid = s.setdatabase
+      where c.name in ('default_transaction_read_only', 'synchronous_commit')
+        and coalesce(d.datallowconn, true)
+        and (coalesce(r.rolcanlogin, true)
+          or exists (select from pg_stat_activity where usesysid = s.setrole))\
+      """;
+
+  /**
+   * Selects {@code name} and {@code setting} of those settings on the command line. They override
+   * the files, and {@code ALTER ROLE ALL} overrides them (PostgreSQL's guc.h, {@code GucSource}).
+   */
+  public static final String OF_COMMAND_LINE =
+      """
+      select name, setting from pg_settings
+      where source = 'command line'
+        and name in ('default_transaction_read_only', 'synchronous_commit')
+        and name not in (select own.name from (%s) own where setrole = 0 and setdatabase = 0)\
+      """
+          .formatted(OF_OWNERS);
+
+  /** {@code default_transaction_read_only}, by the command line and the files. */
+  public static final String READ_ONLY =
+      ofServer("default_transaction_read_only", "setting::bool", "false");
+
+  private static final String COMMIT_LEVEL =
+      "case when setting in ('true', 'yes', '1') then 'on'"
+          + " when setting in ('false', 'no', '0') then 'off' else lower(setting) end";
+
+  /** The normalized {@code synchronous_commit} from the command line or the configuration files. */
+  public static final String COMMIT = ofServer("synchronous_commit", COMMIT_LEVEL, "'on'");
+
+  /** {@link #READ_ONLY} for a session whose override hides the command line. Takes no locks. */
+  public static final String READ_ONLY_IN_FILES =
+      inFiles("default_transaction_read_only", "setting::bool", "false");
+
+  /** {@link #COMMIT} for a session whose override hides the command line. Takes no locks. */
+  public static final String COMMIT_IN_FILES = inFiles("synchronous_commit", COMMIT_LEVEL, "'on'");
+
+  /** The monitoring role, unless it is the bootstrap superuser, which other clients also use. */
+  private static final String OURS_ALONE =
+      "(select oid from pg_roles where rolname = session_user and oid <> 10)";
+
+  /**
+   * Whether a database, or a role other than the monitoring role, overrides a read-only default.
+   */
+  public static final String HAS_READ_WRITE_OVERRIDE =
+      """
+      exists (select from (%s) own
+              where name = 'default_transaction_read_only' and off and setrole not in %s)\
+      """
+          .formatted(OF_OWNERS, OURS_ALONE);
+
+  /** The suffix for an owner whose commits wait for a standby's write but not its flush. */
+  private static final String WRITTEN = " (remote_write)";
+
+  /** On a fenced server, {@code remote_write} commits block too. */
+  private static final String WAITS_FOR_A_DISK =
+      "in ('on', 'remote_apply', 'true', 'yes', '1', case when %s then 'remote_write' else 'on' end)"
+          .formatted(FENCED);
+
+  /**
+   * Returns SQL for the array of roles, databases and subscriptions whose commits do not wait for a
+   * standby's flush, except the monitoring role. Subscriptions default to off, and before version
+   * 14 their setting is not publicly readable.
+   */
+  public static String exempt(int versionNumber) {
+    return """
+    (select coalesce(array_agg(owner order by owner), '{}') from (
+       select owner || case value when 'remote_write' then '%s' else '' end as owner
+       from (%s) own
+       where name = 'synchronous_commit' and value not %s and setrole not in %s
+       union select format('SUBSCRIPTION %%I', subname) from pg_subscription
+             where subenabled and %s) exempt)\
+    """
+        .formatted(
+            WRITTEN,
+            OF_OWNERS,
+            WAITS_FOR_A_DISK,
+            OURS_ALONE,
+            versionNumber < 140_000 ? "true" : "lower(subsynccommit) not " + WAITS_FOR_A_DISK);
+  }
+
+  /** Returns the exempt owners whose commits are acknowledged without any standby. */
+  public static List<String> asynchronousOwners(List<String> exempt) {
+    return exempt.stream().filter(owner -> !owner.endsWith(WRITTEN)).toList();
+  }
+
+  /** An exempt owner's name as {@code ALTER} takes it. */
+  public static String nameOf(String exempt) {
+    return exempt.endsWith(WRITTEN)
+        ? exempt.substring(0, exempt.length() - WRITTEN.length())
+        : exempt;
+  }
+
+  private ServerSettingsSql() {}
+
+  /** Reads no shared catalog, because a failed primary can leave those locked on its standbys. */
+  private static String overridden(String name) {
+    return """
+    exists (select from pg_show_all_settings()
+            where name = '%s' and source in ('global', 'database', 'user', 'database user'))\
+    """
+        .formatted(name);
+  }
+
+  private static String source(String overridden) {
+    return """
+    case when not %s then 'session'
+      when has_table_privilege('pg_file_settings', 'select')
+        and has_function_privilege('pg_show_all_file_settings()', 'execute') then 'files'
+      else 'nowhere' end\
+    """
+        .formatted(overridden);
+  }
+
+  /** Whether this {@code synchronous_standby_names} value is a fence. */
+  public static boolean isFence(String synchronousStandbyNames) {
+    return synchronousStandbyNames.startsWith(FENCE);
+  }
+
+  private static String ofServer(String name, String value, String unset) {
+    return "coalesce((select %s from (%s) started where name = '%s'), %s)"
+        .formatted(value, OF_COMMAND_LINE, name, inFiles(name, value, unset));
+  }
+
+  /** The last entry in the configuration files takes precedence. */
+  private static String inFiles(String name, String value, String unset) {
+    return """
+    coalesce((select %s from pg_show_all_file_settings() where name = '%s'
+              order by seqno desc limit 1), %s)\
+    """
+        .formatted(value, name, unset);
+  }
+}

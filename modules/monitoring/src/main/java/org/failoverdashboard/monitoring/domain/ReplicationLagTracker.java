@@ -1,0 +1,87 @@
+package org.failoverdashboard.monitoring.domain;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+
+/**
+ * Records the primary's WAL positions over time, to compute replication lag in seconds. An idle
+ * primary causes no false lag, and the lag of a disconnected standby keeps growing.
+ *
+ * <p>Invariant: positions and times both increase. Memory is bounded: older samples are thinned to
+ * one per two minutes, which understates a long lag by at most that much. A lag of days is capped
+ * at the age of the oldest sample.
+ */
+public final class ReplicationLagTracker {
+  private static final int LIMIT = 2_048;
+  private static final long APART_NANOS = Duration.ofMinutes(2).toNanos();
+
+  private record Mark(Lsn position, long atNanos) {}
+
+  private final Deque<Mark> older = new ArrayDeque<>();
+  private final Deque<Mark> recent = new ArrayDeque<>();
+
+  /** Records the primary's position, unless it has not advanced. */
+  public void record(Lsn position, long atNanos) {
+    Mark last = recent.peekLast();
+    if (last != null && position.compareTo(last.position()) <= 0) {
+      return;
+    }
+    if (recent.size() == LIMIT) {
+      age(recent.removeFirst());
+    }
+    recent.addLast(new Mark(position, atNanos));
+  }
+
+  private void age(Mark mark) {
+    Mark last = older.peekLast();
+    Mark next = recent.peekFirst();
+    if (last != null && next != null && next.atNanos() - last.atNanos() <= APART_NANOS) {
+      return;
+    }
+    if (older.size() == LIMIT) {
+      older.removeFirst();
+    }
+    older.addLast(mark);
+  }
+
+  /** Discards all samples, after the primary has changed. */
+  public void clear() {
+    older.clear();
+    recent.clear();
+  }
+
+  /** The last position seen; empty before the first. */
+  public Optional<Lsn> last() {
+    return Optional.ofNullable(recent.peekLast()).map(Mark::position);
+  }
+
+  /**
+   * How long ago the primary first went beyond {@code replayed}; zero when it has not.
+   *
+   * @return empty before the primary was seen
+   */
+  public Optional<Duration> lagOf(Lsn replayed, long nowNanos) {
+    if (recent.isEmpty()) {
+      return Optional.empty();
+    }
+    // Search newest first: this runs after every probe, and standbys are rarely far behind.
+    long sinceNanos = nowNanos;
+    for (Deque<Mark> marks : List.of(recent, older)) {
+      for (Mark mark : marks.reversed()) {
+        if (mark.position().compareTo(replayed) <= 0) {
+          return lag(sinceNanos, nowNanos);
+        }
+        sinceNanos = mark.atNanos();
+      }
+    }
+    return lag(sinceNanos, nowNanos);
+  }
+
+  private static Optional<Duration> lag(long sinceNanos, long nowNanos) {
+    return Optional.of(Duration.ofNanos(Math.max(0, nowNanos - sinceNanos)));
+  }
+}

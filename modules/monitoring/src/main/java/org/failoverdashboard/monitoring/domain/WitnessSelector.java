@@ -1,0 +1,214 @@
+package org.failoverdashboard.monitoring.domain;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the standbys that can confirm the failure of a primary, as pure functions.
+ *
+ * <p>A cascading standby is not a witness, because its messages do not come from the primary.
+ */
+public final class WitnessSelector {
+  /**
+   * A standby that disconnected this shortly before the failure may have done so for the same
+   * reason. The window exceeds the default reconnect interval of 5 s.
+   */
+  private static final Duration LATELY = Duration.ofSeconds(10);
+
+  /** A working WAL receiver notices within milliseconds that its sender has exited. */
+  private static final Duration STUCK_AFTER_EXIT = Duration.ofSeconds(5);
+
+  /** The default {@code wal_receiver_timeout}, after which a working receiver disconnects. */
+  private static final Duration STUCK_AFTER_TIMEOUT = Duration.ofSeconds(60);
+
+  private WitnessSelector() {}
+
+  /**
+   * Returns the responding standbys that were streaming from the primary when it was last
+   * available. One that was detached or disconnected long before provides no evidence.
+   */
+  static List<NodeObservations> responding(ClusterObservations seen) {
+    OptionalLong lostNanos = seen.primary().map(WitnessSelector::lastUsable).orElse(OptionalLong.empty());
+    List<NodeObservations> direct =
+        seen.others().stream()
+            .filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
+            .filter(node -> lostNanos.isEmpty() || streamedUntil(node, lostNanos.getAsLong()))
+            .filter(node -> !isCascading(seen, node))
+            .toList();
+    return direct.stream().allMatch(WitnessSelector::streams)
+        ? direct
+        : direct.stream().filter(node -> !hasStuckReceiver(seen, node)).toList();
+  }
+
+  /**
+   * Whether a standby reports streaming but has long received nothing from the lost primary, as
+   * with a frozen disk. Such a standby must not overrule others that have lost their stream.
+   */
+  private static boolean hasStuckReceiver(ClusterObservations seen, NodeObservations standby) {
+    NodeObservations primary = seen.primary().filter(WitnessSelector::mayBeDead).orElse(null);
+    Observation probe = standby.lastAnswer();
+    if (primary == null || probe == null || !streams(standby)) {
+      return false;
+    }
+    boolean keepalivesRequested = !seen.cluster().paused() && !standby.node().maintenance();
+    Duration limit =
+        keepalivesRequested && failedAs(primary, Meaning.DEAD_AT_ONCE)
+            ? STUCK_AFTER_EXIT
+            : STUCK_AFTER_TIMEOUT;
+    long since = probe.atNanos() - limit.plus(seen.cluster().policy().silenceLimit()).toNanos();
+    return since - primary.unusableSince().orElseThrow() >= 0 && !standby.receivedMessageSince(since);
+  }
+
+  /**
+   * Uses the last response, because a stalled instance detects the failure late. A brief return of
+   * the primary is ignored, because the standbys had no time to reconnect.
+   */
+  private static OptionalLong lastUsable(NodeObservations primary) {
+    Observation last = primary.lastAnswer();
+    if (last == null || primary.unusableSince().isEmpty()) {
+      return primary.unusableSince();
+    }
+    NodeObservations.OutageEnd outageEnd = primary.comeback();
+    return OptionalLong.of(
+        outageEnd != null && outageEnd.isRecent(last.atNanos())
+            ? outageEnd.beforeNanos()
+            : last.atNanos());
+  }
+
+  private static boolean streamedUntil(NodeObservations node, long lostNanos) {
+    return node.streamedSince(lostNanos - LATELY.toNanos());
+  }
+
+  static boolean connects(NodeObservations node) {
+    return node.current()
+        .map(ServerState::receiver)
+        .filter(ServerState.Receiver::isConnecting)
+        .isPresent();
+  }
+
+  static boolean streams(NodeObservations node) {
+    return node.current()
+        .map(ServerState::receiver)
+        .filter(ServerState.Receiver::streaming)
+        .isPresent();
+  }
+
+  /**
+   * Returns the standbys that should request a keepalive from the unreachable primary: those that
+   * report streaming but have had no message for half the silence limit. To them, a network failure
+   * looks like an idle primary.
+   *
+   * <p>If the primary closed its connections, a standby is probed first, because it has probably
+   * noticed already.
+   */
+  public static List<Node> needingKeepalive(ClusterObservations seen, long nowNanos) {
+    NodeObservations primary = seen.primary().orElse(null);
+    if (seen.cluster().paused() || primary == null || !mayBeDead(primary)) {
+      return List.of();
+    }
+    Duration quiet = seen.cluster().policy().silenceLimit().dividedBy(2);
+    return responding(seen).stream()
+        .filter(node -> streams(node) && !node.node().maintenance())
+        .filter(node -> !failedAs(primary, Meaning.DEAD_AT_ONCE) || probedSince(primary, node))
+        .filter(node -> !node.receivedMessageSince(nowNanos - quiet.toNanos()))
+        .map(NodeObservations::node)
+        .toList();
+  }
+
+  private static boolean mayBeDead(NodeObservations primary) {
+    return failedAs(primary, Meaning.DEAD_AT_ONCE) || failedAs(primary, Meaning.DEAD_AFTER_SILENCE);
+  }
+
+  private static boolean probedSince(NodeObservations primary, NodeObservations standby) {
+    OptionalLong lost = primary.unusableSince();
+    return lost.isPresent() && standby.respondedSince(lost.getAsLong());
+  }
+
+  private static boolean failedAs(NodeObservations primary, Meaning meaning) {
+    return primary
+        .failure()
+        .map(ProbeResult.Failed::kind)
+        .filter(kind -> kind.meaning() == meaning)
+        .isPresent();
+  }
+
+  /**
+   * Identifies the upstream from the senders' lists where possible. A standby's {@code sender_host}
+   * comes from its {@code primary_conninfo} (PostgreSQL manual, 27.2.6) and may differ from the
+   * inventory address.
+   */
+  private static boolean isCascading(ClusterObservations seen, NodeObservations node) {
+    HostPort from = upstream(node);
+    if (from != null && seen.primary().filter(primary -> isAt(primary, from)).isPresent()) {
+      return false;
+    }
+    boolean stayed = streamedAtLastAnswer(seen, node);
+    Set<NodeObservations> bearers = bearersThen(seen, node.receiverName());
+    if (stayed && bearers.size() > 1) {
+      return seen.nameOf(node, bearers)
+          .cascades(node)
+          .orElseGet(() -> from != null && seen.others().stream().anyMatch(it -> isAt(it, from)));
+    }
+    boolean listed = !seen.sendersTo(node).isEmpty();
+    if (listed && stayed) {
+      return false;
+    }
+    return seen.others().stream()
+            .anyMatch(other -> seen.sends(other, node) || seen.sentLast(other, node))
+        || (stayed && everyReceiverIsKnown(seen))
+        || (from != null && seen.others().stream().anyMatch(other -> isAt(other, from)));
+  }
+
+  private static boolean isAt(NodeObservations node, HostPort address) {
+    return node.node().replicationAddress().equals(address);
+  }
+
+  /** Whether the standby has kept the same upstream since the primary's last response. */
+  private static boolean streamedAtLastAnswer(ClusterObservations seen, NodeObservations node) {
+    return seen.primary()
+        .filter(primary -> primary.lastKnown().filter(state -> !state.inRecovery()).isPresent())
+        .map(NodeObservations::lastAnswer)
+        .filter(answer -> node.streamedAt(answer.atNanos()))
+        .isPresent();
+  }
+
+  /** Returns the standbys that used the name around the primary's last response. */
+  private static Set<NodeObservations> bearersThen(ClusterObservations seen, String name) {
+    Observation last = seen.primary().map(NodeObservations::lastAnswer).orElse(null);
+    return last == null
+        ? Set.of()
+        : seen.nodesWithApplicationName(name).stream()
+            .filter(node -> streamedUntil(node, last.atNanos()))
+            .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether the primary last had receivers and each matches exactly one node. Any other streaming
+   * standby must then be cascading.
+   */
+  private static boolean everyReceiverIsKnown(ClusterObservations seen) {
+    List<ServerState.Sender> senders =
+        seen.primary().flatMap(NodeObservations::lastKnown).map(ServerState::senders).orElseThrow();
+    return !senders.isEmpty()
+        && senders.stream().allMatch(to -> seen.nodesWithApplicationName(to.name()).size() == 1);
+  }
+
+  private static @Nullable HostPort upstream(NodeObservations node) {
+    Optional<HostPort> now =
+        node.current().map(ServerState::receiver).map(ServerState.Receiver::from);
+    return now.orElse(node.lastHeard() == null ? null : node.lastHeard().from());
+  }
+}

@@ -1,0 +1,163 @@
+package org.failoverdashboard.monitoring.domain;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.text.UnitFormat;
+
+/**
+ * Detects stalled writes on a responding primary, as pure functions.
+ *
+ * <p>It distinguishes commits that wait for standbys from writes that the primary itself cannot
+ * complete. A failover can fix only the latter.
+ */
+public final class WriteStallDetector {
+  /** The wait of a commit for synchronous standbys (PostgreSQL manual, 27.2.3). */
+  public static final String WAITS_FOR_STANDBYS = "IPC/SyncRep";
+
+  /** An older test write says nothing about the current commit time. */
+  private static final Duration LATELY = Duration.ofSeconds(30);
+
+  /**
+   * @param kind {@link Kind#PRIMARY_REJECTING}, {@link Kind#COMMITS_STALLED} or {@link
+   *     Kind#WRITES_STALLED}
+   */
+  public record Stall(Kind kind, String evidence) {}
+
+  private WriteStallDetector() {}
+
+  /**
+   * @param primary a responding primary that is not read-only
+   * @return empty unless a stall is known
+   */
+  public static Optional<Stall> of(
+      ClusterObservations cluster, NodeObservations primary, long nowNanos) {
+    Policy policy = cluster.cluster().policy();
+    Long since = primary.writes().waitingSinceNanos();
+    if (since != null && nowNanos - since >= policy.writeStallLimit().toNanos()) {
+      return Optional.of(lacksStandbys(cluster, primary));
+    }
+    return Optional.ofNullable(primary.writes().check())
+        .filter(check -> !tooOld(check, policy, nowNanos))
+        .flatMap(check -> of(cluster, primary, check, policy.writeStallLimit()))
+        .or(() -> noNewConnections(primary));
+  }
+
+  /** A failover would not fix a connection limit or a login, so those are not a write stall. */
+  private static Optional<Stall> noNewConnections(NodeObservations primary) {
+    return Optional.ofNullable(primary.writes().connectFailure())
+        .map(failure ->
+            new Stall(
+                switch (failure.kind()) {
+                  case TIMED_OUT, ERROR, REFUSED, RESET -> Kind.WRITES_STALLED;
+                  default -> Kind.PRIMARY_REJECTING;
+                },
+                "%s serves established sessions, but new connections fail: %s"
+                    .formatted(primary.node().name(), failure.detail())));
+  }
+
+  /** See {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime}. */
+  public static Optional<Duration> commitTime(
+      ClusterObservations cluster, NodeObservations primary, long nowNanos) {
+    Policy policy = cluster.cluster().policy();
+    WriteCheck check = primary.writes().check();
+    if (check == null
+        || tooOld(check, policy, nowNanos)
+        || nowNanos - check.toldNanos() > LATELY.toNanos()) {
+      return Optional.empty();
+    }
+    return switch (check.result()) {
+      case WriteCheck.Accepted(Duration took) -> {
+        // The write is one statement, so it takes one round trip, like a probe.
+        Duration way = primary.current().map(ServerState::roundTrip).orElse(Duration.ZERO);
+        yield Optional.of(took.compareTo(way) > 0 ? took.minus(way) : Duration.ZERO);
+      }
+      case WriteCheck.Stuck _, WriteCheck.Unconfirmed _ -> Optional.of(policy.writeStallLimit());
+      case WriteCheck.Refused _, WriteCheck.NoRoom _, WriteCheck.Fenced _ -> Optional.empty();
+    };
+  }
+
+  private static boolean tooOld(WriteCheck check, Policy policy, long nowNanos) {
+    if (policy.writeProbeInterval().isZero()) {
+      return true;
+    }
+    Duration believed = policy.writeProbeInterval().plus(policy.writeStallLimit());
+    return nowNanos - check.toldNanos() > 2 * believed.toNanos();
+  }
+
+  private static Optional<Stall> of(
+      ClusterObservations cluster, NodeObservations primary, WriteCheck check, Duration limit) {
+    String name = primary.node().name();
+    return switch (check.result()) {
+      case WriteCheck.Accepted _, WriteCheck.Fenced _ -> Optional.empty();
+      case WriteCheck.Unconfirmed _ -> Optional.of(lacksStandbys(cluster, primary));
+      case WriteCheck.Stuck stuck when stuck.doing().equals(WAITS_FOR_STANDBYS) ->
+          Optional.of(lacksStandbys(cluster, primary));
+      case WriteCheck.Stuck stuck ->
+          stalled(
+              "%s responds, but a test write has been stuck for more than %s, waiting for %s"
+                  .formatted(name, UnitFormat.time(limit), stuck.doing()));
+      case WriteCheck.Refused refused ->
+          stalled(
+              "%s responds but rejects writes: %s (%s)"
+                  .formatted(name, refused.message(), refused.sqlState()));
+      case WriteCheck.NoRoom full ->
+          stalled(
+              "%s responds but is out of disk space: %s; free space first, because fencing can fail on a full disk and a failover could then lose acknowledged commits"
+                  .formatted(name, full.message()));
+    };
+  }
+
+  private static Optional<Stall> stalled(String evidence) {
+    return Optional.of(new Stall(Kind.WRITES_STALLED, evidence));
+  }
+
+  private static Stall lacksStandbys(ClusterObservations cluster, NodeObservations primary) {
+    ServerState state = primary.current().orElseThrow();
+    SynchronousSetting setting = SynchronousSetting.of(state.synchronousStandbyNames());
+    List<String> streaming =
+        state.synchronousSenders().stream().map(ServerState.Sender::name).sorted().toList();
+    return new Stall(
+        Kind.COMMITS_STALLED,
+        "commits on %s are blocked waiting for %s; synchronous standbys connected: %s%s"
+            .formatted(
+                primary.node().name(),
+                awaited(setting),
+                streaming.isEmpty() ? "none" : String.join(", ", streaming),
+                disconnected(cluster)));
+  }
+
+  /** Commits can keep waiting briefly after the setting is cleared. */
+  private static String awaited(SynchronousSetting setting) {
+    if (setting.needed() == 0) {
+      return "standbys";
+    }
+    String names = String.join(", ", setting.names());
+    return setting.needed() + " of " + (names.equals("*") ? "all standbys" : names);
+  }
+
+  /** Lists the responding standbys that are not streaming, with reasons. */
+  private static String disconnected(ClusterObservations cluster) {
+    return cluster.others().stream()
+        .flatMap(node ->
+            node
+                .current()
+                .filter(state -> state.inRecovery() && !isStreaming(state))
+                .map(state ->
+                    "; " + node.node().name() + " " + NodeViewFactory.disconnected(cluster, node, state))
+                .stream())
+        .collect(Collectors.joining());
+  }
+
+  private static boolean isStreaming(ServerState standby) {
+    return standby.receiver() != null && standby.receiver().streaming();
+  }
+}

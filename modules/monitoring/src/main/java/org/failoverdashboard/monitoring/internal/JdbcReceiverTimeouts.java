@@ -1,0 +1,130 @@
+package org.failoverdashboard.monitoring.internal;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.domain.NodeException;
+import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes {@code wal_receiver_timeout} on standbys over their control connections. */
+final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
+  /** Probes a node now and records the result. */
+  @FunctionalInterface
+  interface ImmediateProbe {
+    Optional<ServerState> at(ClusterId cluster, Node node, Duration timeout);
+  }
+
+  private static final Logger LOG = System.getLogger(JdbcReceiverTimeouts.class.getName());
+  private static final Duration ANSWER = Duration.ofSeconds(1);
+
+  private static final String WRITTEN =
+      """
+      select setting, error, {unread} from pg_file_settings
+       where name = 'wal_receiver_timeout' and sourcefile like '%postgresql.auto.conf' or {unread}
+      """
+          .replace("{unread}", FileSettingsSql.PARSE_ERROR);
+
+  private final NodeConnections connections;
+  private final ImmediateProbe immediateProbe;
+  private final BiConsumer<String, Runnable> threads;
+
+  /**
+   * @param threads starts a thread of that name
+   */
+  JdbcReceiverTimeouts(NodeConnections connections, ImmediateProbe immediateProbe, BiConsumer<String, Runnable> threads) {
+    this.connections = connections;
+    this.immediateProbe = immediateProbe;
+    this.threads = threads;
+  }
+
+  @Override
+  public @Nullable String timeout(Node standby) throws NodeException, InterruptedException {
+    return on(
+            standby,
+            statement -> {
+              try (ResultSet row = statement.executeQuery(WRITTEN)) {
+                boolean written = row.next();
+                if (written && row.getBoolean(3)) {
+                  throw new SQLException("its configuration cannot be read: " + row.getString(2));
+                }
+                return Optional.ofNullable(written ? row.getString(1) : null);
+              }
+            })
+        .orElse(null);
+  }
+
+  @Override
+  public void timeout(Node standby, @Nullable String setting)
+      throws NodeException, InterruptedException {
+    LOG.log(Level.INFO, "wal_receiver_timeout of {0}: {1}", standby.name(), setting);
+    execute(
+        standby,
+        setting == null
+            ? "alter system reset wal_receiver_timeout"
+            : "alter system set wal_receiver_timeout = '" + setting.replace("'", "''") + "'");
+  }
+
+  @Override
+  public void reload(Node standby) throws NodeException, InterruptedException {
+    execute(standby, "select pg_reload_conf()");
+  }
+
+  @Override
+  public Optional<ServerState> probe(ClusterId cluster, Node standby) {
+    return immediateProbe.at(cluster, standby, ANSWER);
+  }
+
+  @Override
+  public void start(String name, KeepaliveRequester.Task task) {
+    threads.accept(
+        name,
+        () -> {
+          try {
+            task.run();
+          } catch (NodeException noTestimony) {
+            LOG.log(
+                Level.WARNING,
+                "{0}: cannot check whether the standby still reaches the primary: {1}",
+                name,
+                noTestimony.getMessage());
+          } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  private void execute(Node standby, String sql) throws NodeException, InterruptedException {
+    on(standby, statement -> statement.execute(sql));
+  }
+
+  @FunctionalInterface
+  private interface Question<T> {
+    T ask(Statement statement) throws SQLException;
+  }
+
+  private <T> T on(Node standby, Question<T> question) throws NodeException, InterruptedException {
+    try {
+      return connections.with(
+          standby,
+          ANSWER,
+          connection -> {
+            try (Statement statement = connection.createStatement()) {
+              return question.ask(statement);
+            }
+          });
+    } catch (SQLException failure) {
+      throw JdbcProbeSessions.failed(failure);
+    }
+  }
+}

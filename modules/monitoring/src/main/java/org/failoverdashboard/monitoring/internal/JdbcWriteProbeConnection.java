@@ -1,0 +1,250 @@
+package org.failoverdashboard.monitoring.internal;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck.Result;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.domain.NodeException;
+import org.failoverdashboard.monitoring.domain.WriteProbe;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/**
+ * Executes test writes on a primary over JDBC. Each runs on its own thread, so that the caller can
+ * query its wait event.
+ *
+ * <p>The write is a transactional logical message, because only that kind is flushed and confirmed
+ * by synchronous standbys like a client's commit (PostgreSQL manual, 9.28.6 and 28.4). It costs one
+ * transaction ID and about 110 bytes of WAL; logical decoding sees only its prefix.
+ *
+ * <p>Canceling a wait for standbys returns success with a warning (PostgreSQL manual, 26.2.8): the
+ * write is flushed locally but unconfirmed.
+ */
+final class JdbcWriteProbeConnection implements WriteProbe.Connection {
+  private static final Duration ANSWER = Duration.ofSeconds(1);
+
+  private static final String WRITE =
+      "select pg_logical_emit_message(true, 'failover-dashboard', '')";
+
+  /**
+   * Spills 56 kB into a temporary file. It needs no table, WAL or catalog row, and the file is
+   * removed even on failure. While one session hangs in this query, all instances skip the spill.
+   */
+  private static final String ROOM =
+      """
+      select count(*) from generate_series(1, 4000) where not exists (
+        select from pg_stat_activity where pid <> pg_backend_pid() and state = 'active'
+          and application_name = 'failover-dashboard' and query like '%generate_series(1, 4000)%')
+      """;
+
+  private static final String WAITS_FOR =
+      "select coalesce(wait_event_type || '/' || wait_event, 'CPU') from"
+          + " pg_stat_activity where pid = ?";
+
+  private static final String CANCELLED = "57014";
+
+  private final Policy policy;
+  private final NodeConnector connector;
+  private final ConnectLimiter limiter;
+  private final NodeConnections control;
+  private final BiConsumer<String, Runnable> threads;
+  private final Time time;
+  private volatile @Nullable Connection connection;
+  private @Nullable Node connectedTo;
+
+  /**
+   * @param control used to query the wait event of a write
+   * @param threads starts a named thread
+   */
+  JdbcWriteProbeConnection(
+      Policy policy,
+      NodeConnector connector,
+      ConnectLimiter connectLimiter,
+      NodeConnections control,
+      BiConsumer<String, Runnable> threads,
+      Time time) {
+    this.policy = policy;
+    this.connector = connector;
+    this.limiter = connectLimiter;
+    this.control = control;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  @Override
+  public WriteProbe.Write write(Node primary) throws NodeException, InterruptedException {
+    return send(WRITE, primary);
+  }
+
+  @Override
+  public @Nullable Result checkDiskSpace(Node primary, Duration patience)
+      throws NodeException, InterruptedException {
+    Write write = send(ROOM, primary);
+    return write.endedWithin(patience) ? write.result() : null;
+  }
+
+  private Write send(String sql, Node primary) throws NodeException, InterruptedException {
+    try {
+      Connection open = connected(primary);
+      int backend = open.unwrap(PGConnection.class).getBackendPID();
+      Write write = new Write(sql, primary, open.createStatement(), backend);
+      threads.accept("write-probe", write);
+      return write;
+    } catch (SQLException unusable) {
+      throw JdbcProbeSessions.failed(unusable);
+    }
+  }
+
+  private Connection connected(Node primary) throws SQLException, InterruptedException {
+    Connection open = connection;
+    if (open != null && primary.equals(connectedTo) && !open.isClosed()) {
+      return open;
+    }
+    drop();
+    Connection fresh = open(primary);
+    connection = fresh;
+    connectedTo = primary;
+    fresh.setNetworkTimeout(Runnable::run, 0);
+    try (Statement statement = fresh.createStatement()) {
+      long patience = policy.writeStallLimit().multipliedBy(2).toMillis();
+      statement.execute(
+          "set statement_timeout = %d; set work_mem = '64kB'; set temp_tablespaces = ''"
+              .formatted(patience));
+    }
+    return fresh;
+  }
+
+  /** Fails without a connection permit. Test writes have the lowest priority and are retried. */
+  private Connection open(Node primary) throws SQLException, InterruptedException {
+    if (!limiter.acquire()) {
+      throw new SQLException("too many concurrent connection attempts", CANCELLED);
+    }
+    try {
+      return connector.openWithLongTimeout(primary);
+    } finally {
+      limiter.release();
+    }
+  }
+
+  @Override
+  public void drop() {
+    Connection open = connection;
+    connection = null;
+    if (open == null) {
+      return;
+    }
+    try {
+      open.abort(Runnable::run);
+    } catch (SQLException alreadyGone) {
+      connectedTo = null;
+    }
+  }
+
+  private final class Write implements WriteProbe.Write, Runnable {
+    private final String sql;
+    private final Node primary;
+    private final Statement statement;
+    private final int backend;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final long begunNanos = time.nanoTime();
+    private volatile @Nullable SQLException failure;
+    private volatile Result result = new WriteCheck.Stuck("an unknown event");
+
+    /**
+     * @param backend the process ID of the session's backend
+     */
+    Write(String sql, Node primary, Statement statement, int backend) {
+      this.sql = sql;
+      this.primary = primary;
+      this.statement = statement;
+      this.backend = backend;
+    }
+
+    @Override
+    public void run() {
+      try {
+        statement.execute(sql);
+        result =
+            statement.getWarnings() == null
+                ? new WriteCheck.Accepted(Duration.ofNanos(time.nanoTime() - begunNanos))
+                : new WriteCheck.Unconfirmed();
+      } catch (SQLException refused) {
+        if (ofServer(refused)) {
+          result = refusal(refused);
+        } else {
+          failure = refused;
+        }
+      } finally {
+        ended.countDown();
+      }
+    }
+
+    @Override
+    public boolean endedWithin(Duration patience) throws InterruptedException {
+      return ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public String waitsFor() throws NodeException, InterruptedException {
+      try {
+        return control.with(primary, ANSWER, this::waitsFor);
+      } catch (SQLException unknown) {
+        throw JdbcProbeSessions.failed(unknown);
+      }
+    }
+
+    private String waitsFor(Connection asking) throws SQLException {
+      try (PreparedStatement question = asking.prepareStatement(WAITS_FOR)) {
+        question.setInt(1, backend);
+        try (ResultSet row = question.executeQuery()) {
+          return row.next() ? row.getString(1) : WriteProbe.WAITS_FOR_CLIENT;
+        }
+      }
+    }
+
+    /** The driver sends the cancel request over a separate connection. */
+    @Override
+    public void cancel() throws NodeException, InterruptedException {
+      try {
+        statement.cancel();
+      } catch (SQLException unusable) {
+        throw JdbcProbeSessions.failed(unusable);
+      }
+    }
+
+    @Override
+    public Result result() throws NodeException {
+      SQLException failed = failure;
+      if (failed != null) {
+        throw ConnectionFailureClassifier.of(failed);
+      }
+      return result;
+    }
+
+    /**
+     * Excludes connection errors (class 08) and shutdowns (57P), which the node monitor reports.
+     */
+    private static boolean ofServer(SQLException failed) {
+      String state = String.valueOf(failed.getSQLState());
+      return !state.startsWith("08") && !state.startsWith("57P");
+    }
+
+    private static Result refusal(SQLException refused) {
+      String state = String.valueOf(refused.getSQLState());
+      return state.equals(CANCELLED)
+          ? new WriteCheck.Stuck("its statement timeout")
+          : new WriteCheck.Refused(state, String.valueOf(refused.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,261 @@
+package org.failoverdashboard.monitoring.internal;
+
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a server's state with one statement in one round trip. Supports PostgreSQL 13 and later.
+ *
+ * <p>A primary cannot re-enter recovery or change its system identifier without a restart. Both are
+ * queried again only if a different postmaster responds, which can happen through a proxy.
+ */
+final class NodeProbe {
+  /**
+   * object_not_in_prerequisite_state: a standby function was called on a primary, or the reverse.
+   */
+  private static final String OTHER_ROLE = "55000";
+
+  /** insufficient_privilege: the role is not a member of pg_monitor. */
+  private static final String FORBIDDEN = "42501";
+
+  /** lock_not_available. */
+  private static final String LOCKED = "55P03";
+
+  /**
+   * Sets a lock timeout because of {@code pg_subscription}, which {@code DROP SUBSCRIPTION} locks
+   * for as long as its publisher is unresponsive (PostgreSQL's subscriptioncmds.c).
+   */
+  private static final String SOURCE =
+      "select %s, %s, set_config('lock_timeout', '50ms', false)"
+          .formatted(ServerSettingsSql.READ_ONLY_SOURCE, ServerSettingsSql.COMMIT_SOURCE);
+
+  /** How long the synchronous commit exemptions of roles and databases are cached. */
+  private static final Duration EXEMPT_LASTS = Duration.ofSeconds(5);
+
+  /**
+   * The cached facts about the server behind a connection.
+   *
+   * @param files whether the role may read files; cached so that a denial is logged only once
+   * @param before the previous state; null before the first probe
+   * @param exemptNanos when exemptions were last queried; null if never
+   */
+  private record Known(boolean files, @Nullable ServerState before, @Nullable Long exemptNanos) {
+    static final Known NOTHING = new Known(true, null, null);
+
+    /** Exemptions are queried only on a primary. */
+    boolean asksExempt(long now) {
+      return before != null
+          && !before.inRecovery()
+          && (exemptNanos == null || now - exemptNanos > EXEMPT_LASTS.toNanos());
+    }
+
+    String sql(boolean exempt) {
+      if (before == null) {
+        return files ? ProbeStatement.FIRST : ProbeStatement.FIRST_WITHOUT_FILES;
+      }
+      if (!before.inRecovery()) {
+        return exempt
+            ? ProbeStatement.ofAPrimaryWithExempt(before.versionNumber())
+            : ProbeStatement.OF_A_PRIMARY;
+      }
+      return files ? ProbeStatement.AGAIN : ProbeStatement.AGAIN_WITHOUT_FILES;
+    }
+
+    boolean contradicts(ServerState state) {
+      return before != null && !before.startedAt().equals(state.startedAt());
+    }
+
+    Known forgotten() {
+      return new Known(files, null, null);
+    }
+
+    Known withoutExempt(long now) {
+      return new Known(files, before, now);
+    }
+
+    Known withoutFiles() {
+      return new Known(false, before, exemptNanos);
+    }
+  }
+
+  private final Time time;
+  private final Map<Connection, Known> servers = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** Cached per connection, because role settings apply at session start. */
+  private final Map<Connection, ProbeStatement.Sources> sources =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  NodeProbe(Time time) {
+    this.time = time;
+  }
+
+  /** Probes the server, and retries once if it left recovery during the probe. */
+  ServerState read(Connection connection) throws SQLException {
+    Known known = servers.getOrDefault(connection, Known.NOTHING);
+    try {
+      ServerState state = readOnce(connection, known);
+      return known.contradicts(state) ? readOnce(connection, known.forgotten()) : state;
+    } catch (SQLException failure) {
+      return switch (String.valueOf(failure.getSQLState())) {
+        case OTHER_ROLE -> readOnce(connection, known.forgotten());
+        case FORBIDDEN -> readOnce(connection, known.withoutFiles());
+        case LOCKED -> readOnce(connection, known.withoutExempt(time.nanoTime()));
+        default -> throw failure;
+      };
+    }
+  }
+
+  /** Whether this connection has been probed before. */
+  boolean hasProbed(Connection connection) {
+    return servers.containsKey(connection);
+  }
+
+  private ServerState readOnce(Connection connection, Known known) throws SQLException {
+    ProbeStatement.Sources sources = sources(connection);
+    long sent = time.nanoTime();
+    boolean exempt = known.asksExempt(sent);
+    String sql = sources.in(known.sql(exempt));
+    try (PreparedStatement statement = connection.prepareStatement(sql);
+        ResultSet row = statement.executeQuery()) {
+      row.next();
+      Duration roundTrip = Duration.ofNanos(time.nanoTime() - sent);
+      ServerState state = state(row, isReadOnly(connection, row), known.before(), roundTrip);
+      Long asked = exempt ? Long.valueOf(sent) : known.exemptNanos();
+      servers.put(connection, new Known(known.files(), state, asked));
+      return state;
+    }
+  }
+
+  private ProbeStatement.Sources sources(Connection connection) throws SQLException {
+    ProbeStatement.Sources known = sources.get(connection);
+    if (known != null) {
+      return known;
+    }
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(SOURCE)) {
+      row.next();
+      ProbeStatement.Sources found = new ProbeStatement.Sources(row.getString(1), row.getString(2));
+      sources.put(connection, found);
+      return found;
+    }
+  }
+
+  /** Checks for exempt writers if a primary is read-only by default but not fenced. */
+  private static boolean isReadOnly(Connection connection, ResultSet row) throws SQLException {
+    boolean byDefault = row.getBoolean(12);
+    boolean inRecovery = row.getBoolean(1);
+    if (!byDefault || inRecovery || ServerSettingsSql.isFence(row.getString(13))) {
+      return byDefault;
+    }
+    try (Statement statement = connection.createStatement();
+        ResultSet writes = statement.executeQuery("select " + ServerSettingsSql.HAS_READ_WRITE_OVERRIDE)) {
+      writes.next();
+      return !writes.getBoolean(1);
+    }
+  }
+
+  private static ServerState state(
+      ResultSet row, boolean readOnly, @Nullable ServerState before, Duration roundTrip)
+      throws SQLException {
+    boolean inRecovery = row.getBoolean(1);
+    Lsn replayed = lsn(row.getString(4));
+    String received = row.getString(3);
+    Lsn position = inRecovery ? lsn(received).max(replayed) : lsn(row.getString(2));
+    return new ServerState(
+        inRecovery,
+        row.getInt(5),
+        position,
+        inRecovery ? replayed : position,
+        receiver(row),
+        senders(row.getArray(11)),
+        readOnly,
+        row.getString(13),
+        row.getString(19),
+        row.getBoolean(14),
+        row.getBoolean(20),
+        before == null ? row.getString(15) : before.systemIdentifier(),
+        row.getInt(16),
+        row.getObject(17, OffsetDateTime.class).toInstant(),
+        row.getObject(18, OffsetDateTime.class).toInstant(),
+        roundTrip,
+        inRecovery || before == null ? row.getString(23) : before.receiverName(),
+        inRecovery
+            ? ReplayProgress.of(
+                received == null ? null : Lsn.parse(received),
+                replayed,
+                row.getString(24),
+                row.getString(25))
+            : null,
+        exempt(row.getArray(26)),
+        null);
+  }
+
+  private static @Nullable List<String> exempt(@Nullable Array owners) throws SQLException {
+    return owners == null ? null : List.of((String[]) owners.getArray());
+  }
+
+  private static @Nullable Receiver receiver(ResultSet row) throws SQLException {
+    String status = row.getString(6);
+    if (status == null) {
+      return row.getBoolean(22) ? Receiver.connecting() : null;
+    }
+    long ageMs = row.getLong(10);
+    Duration age = row.wasNull() ? null : Duration.ofMillis(ageMs);
+    OffsetDateTime at = row.getObject(21, OffsetDateTime.class);
+    return new Receiver(
+        status,
+        row.getString(7),
+        row.getInt(8),
+        row.getInt(9),
+        age,
+        at == null ? null : at.toInstant());
+  }
+
+  private static List<Sender> senders(@Nullable Array rows) throws SQLException {
+    if (rows == null) {
+      return List.of();
+    }
+    List<Sender> senders = new ArrayList<>();
+    for (@Nullable String[] row : (@Nullable String[][]) rows.getArray()) {
+      senders.add(
+          new Sender(
+              text(row[0]),
+              text(row[1]),
+              text(row[2]),
+              lsn(row[3]),
+              lsn(row[4]),
+              lsn(row[5]),
+              lsn(row[6]),
+              row[7] == null ? null : Duration.of(Long.parseLong(row[7]), ChronoUnit.MICROS)));
+    }
+    return senders;
+  }
+
+  private static String text(@Nullable String value) {
+    return value == null ? "" : value;
+  }
+
+  private static Lsn lsn(@Nullable String text) {
+    return text == null ? Lsn.ZERO : Lsn.parse(text);
+  }
+}

@@ -1,0 +1,85 @@
+package org.failoverdashboard.monitoring.internal.redis;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.failoverdashboard.monitoring.api.sharing.PeerView;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * Caches the cluster views that other instances publish through Redis.
+ *
+ * <p>Invariant: a view expires after the same time as in Redis. Ages use this instance's monotonic
+ * clock, so clock skew has no effect.
+ */
+final class PeerViewCache implements PeerViews {
+  private static final Logger LOG = System.getLogger(PeerViewCache.class.getName());
+
+  private record Source(String observer, ClusterId cluster) {}
+
+  private record Heard(PeerView sight, long atNanos) {}
+
+  private final String self;
+  private final Consumer<PeerView> changed;
+  private final Time time;
+  private final Map<Source, Heard> heard = new ConcurrentHashMap<>();
+
+  /**
+   * @param self this instance's name; its own messages are ignored
+   * @param changed called when another instance's view changes
+   */
+  PeerViewCache(String self, Consumer<PeerView> changed, Time time) {
+    this.self = self;
+    this.changed = changed;
+    this.time = time;
+  }
+
+  /** Handles a message from the topic, and ignores a malformed one. */
+  void heard(String message) {
+    try {
+      PeerView peerView = SharedViewMessage.parsePeerView(message);
+      if (!peerView.observer().equals(self)) {
+        take(peerView);
+      }
+    } catch (RuntimeException unreadable) {
+      LOG.log(Level.DEBUG, "Ignored a malformed view from another instance", unreadable);
+    }
+  }
+
+  @Override
+  public List<PeerView> all() {
+    long now = time.nanoTime();
+    heard.values().removeIf(it -> now - it.atNanos() > RedisKeyLayout.TIME_TO_LIVE.toNanos());
+    return heard.values().stream()
+        .map(it -> aged(it.sight(), Duration.ofNanos(now - it.atNanos())))
+        .sorted(Comparator.comparing(PeerView::observer).thenComparing(PeerView::name))
+        .toList();
+  }
+
+  private void take(PeerView peerView) {
+    Heard before =
+        heard.put(new Source(peerView.observer(), peerView.cluster()), new Heard(peerView, time.nanoTime()));
+    if (before == null || !before.sight().hasSameState(peerView)) {
+      changed.accept(peerView);
+    }
+  }
+
+  private static PeerView aged(PeerView peerView, Duration age) {
+    return new PeerView(
+        peerView.observer(),
+        peerView.cluster(),
+        peerView.name(),
+        peerView.term(),
+        peerView.diagnosis(),
+        peerView.evidence(),
+        peerView.unusable(),
+        age);
+  }
+}

@@ -1,0 +1,117 @@
+package org.failoverdashboard.monitoring.internal.redis;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.TrustManagerFactory;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.redisson.Redisson;
+import org.redisson.api.RedissonClient;
+import org.redisson.client.codec.StringCodec;
+import org.redisson.config.BaseConfig;
+import org.redisson.config.BaseMasterSlaveServersConfig;
+import org.redisson.config.Config;
+import org.redisson.config.ConstantDelay;
+import org.redisson.config.ReadMode;
+import org.redisson.config.SslVerificationMode;
+
+/**
+ * Creates the Redisson client. It connects lazily and reconnects after an outage, so that Failover
+ * Dashboard starts and runs without Redis.
+ *
+ * <p>Values are strings: the default codec fails on Netty's threads inside an application server,
+ * and would tie the stored state to Java classes.
+ */
+final class RedisClientFactory {
+  private static final int CONNECT_TIMEOUT_MS = 1_000;
+  private static final int COMMAND_TIMEOUT_MS = 500;
+  private static final int RETRIES = 1;
+  private static final int THREADS = 2;
+  private static final int CONNECTIONS = 4;
+
+  private RedisClientFactory() {}
+
+  static RedissonClient of(RedisUrl url) {
+    return of(url, Optional.empty());
+  }
+
+  /**
+   * Creates a client that verifies the certificate chain and host name when it uses TLS.
+   *
+   * @param authorities a PEM file of trusted CAs; empty for Java's trust store
+   * @throws IllegalArgumentException if the file is unreadable or the URL does not use TLS
+   */
+  static RedissonClient of(RedisUrl url, Optional<Path> authorities) {
+    Config config = new Config();
+    config.setSslVerificationMode(SslVerificationMode.STRICT);
+    authorities.ifPresent(file -> config.setSslTrustManagerFactory(trusted(url, file)));
+    config.setLazyInitialization(true);
+    config.setCodec(StringCodec.INSTANCE);
+    config.setThreads(THREADS);
+    config.setNettyThreads(THREADS);
+    if (url.user() != null) {
+      config.setUsername(url.user());
+    }
+    if (url.password() != null) {
+      config.setPassword(url.password());
+    }
+    switch (url.topology()) {
+      case SINGLE -> single(config, url);
+      case SENTINEL -> sentinel(config, url);
+      case CLUSTER -> cluster(config, url);
+    }
+    return Redisson.create(config);
+  }
+
+  private static void single(Config config, RedisUrl url) {
+    withTimeouts(config.useSingleServer())
+        .setAddress(url.addresses().getFirst())
+        .setDatabase(url.database())
+        .setConnectionMinimumIdleSize(1)
+        .setConnectionPoolSize(CONNECTIONS)
+        .setSubscriptionConnectionPoolSize(1);
+  }
+
+  private static void sentinel(Config config, RedisUrl url) {
+    masters(config.useSentinelServers())
+        .setMasterName(url.master())
+        .setCheckSentinelsList(false) // one that answers is enough to find the master
+        .addSentinelAddress(url.addresses().toArray(String[]::new));
+  }
+
+  private static void cluster(Config config, RedisUrl url) {
+    masters(config.useClusterServers()).addNodeAddress(url.addresses().toArray(String[]::new));
+  }
+
+  private static <T extends BaseMasterSlaveServersConfig<T>> T masters(T config) {
+    return withTimeouts(config)
+        .setReadMode(ReadMode.MASTER)
+        .setMasterConnectionMinimumIdleSize(1)
+        .setMasterConnectionPoolSize(CONNECTIONS);
+  }
+
+  private static <T extends BaseConfig<T>> T withTimeouts(T config) {
+    return config
+        .setConnectTimeout(CONNECT_TIMEOUT_MS)
+        .setTimeout(COMMAND_TIMEOUT_MS)
+        .setRetryAttempts(RETRIES)
+        .setRetryDelay(new ConstantDelay(Duration.ofMillis(100)))
+        .setReconnectionDelay(new ConstantDelay(Duration.ofMillis(500)));
+  }
+
+  private static TrustManagerFactory trusted(RedisUrl url, Path authorities) {
+    if (!url.tls()) {
+      throw new IllegalArgumentException(
+          "FAILOVER_REDIS_CA_FILE is set, but FAILOVER_REDIS_URL does not use TLS."
+              + " Start the URL with rediss:// or end it with ?tls=true");
+    }
+    try {
+      return TrustedCertificates.of(Optional.of(authorities));
+    } catch (IOException unreadable) {
+      throw new IllegalArgumentException(
+          "FAILOVER_REDIS_CA_FILE " + authorities + " cannot be read: " + unreadable.getMessage(),
+          unreadable);
+    }
+  }
+}

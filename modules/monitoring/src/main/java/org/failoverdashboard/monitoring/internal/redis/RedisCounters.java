@@ -1,0 +1,96 @@
+package org.failoverdashboard.monitoring.internal.redis;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
+import org.failoverdashboard.regions.api.time.Time;
+import org.redisson.api.RAtomicLong;
+import org.redisson.api.RBatch;
+import org.redisson.api.RFuture;
+import org.redisson.api.RedissonClient;
+
+/**
+ * Shared counters in Redis, stored as {@code failover:count:KEY}. After a failure Redis is skipped
+ * for a while, so that callers do not keep waiting for timeouts.
+ */
+final class RedisCounters implements SharedCounters {
+  private static final System.Logger LOG = System.getLogger(RedisCounters.class.getName());
+  private static final String PREFIX = "failover:count:";
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
+
+  private final RedissonClient redis;
+  private final Time time;
+  private volatile boolean failed;
+  private volatile long failedAtNanos;
+
+  RedisCounters(RedissonClient redis, Time time) {
+    this.redis = redis;
+    this.time = time;
+  }
+
+  @Override
+  public OptionalLong add(String key, Duration keptFor) {
+    if (pauses()) {
+      return OptionalLong.empty();
+    }
+    try {
+      RAtomicLong count = redis.getAtomicLong(PREFIX + key);
+      long now = count.incrementAndGet();
+      count.expire(keptFor);
+      failed = false;
+      return OptionalLong.of(now);
+    } catch (RuntimeException unreachable) {
+      missed(unreachable);
+      return OptionalLong.empty();
+    }
+  }
+
+  @Override
+  public Map<String, Long> addAll(Map<String, Integer> more, Duration keptFor) {
+    if (more.isEmpty() || pauses()) {
+      return Map.of();
+    }
+    try {
+      RBatch batch = redis.createBatch();
+      Map<String, RFuture<Long>> counts = new HashMap<>();
+      more.forEach((key, many) -> {
+        counts.put(key, batch.getAtomicLong(PREFIX + key).addAndGetAsync(many));
+        var _ = batch.getAtomicLong(PREFIX + key).expireAsync(keptFor);
+      });
+      batch.execute();
+      failed = false;
+      return counts.entrySet().stream()
+          .collect(
+              Collectors.toMap(
+                  Map.Entry::getKey, each -> each.getValue().toCompletableFuture().join()));
+    } catch (RuntimeException unreachable) {
+      missed(unreachable);
+      return Map.of();
+    }
+  }
+
+  @Override
+  public void reset(String key) {
+    if (pauses()) {
+      return;
+    }
+    try {
+      redis.getAtomicLong(PREFIX + key).delete();
+    } catch (RuntimeException unreachable) {
+      missed(unreachable);
+    }
+  }
+
+  private boolean pauses() {
+    return failed && time.nanoTime() - failedAtNanos < PAUSE_AFTER_FAILURE.toNanos();
+  }
+
+  private void missed(RuntimeException unreachable) {
+    failed = true;
+    failedAtNanos = time.nanoTime();
+    LOG.log(System.Logger.Level.DEBUG, "Cannot update a counter in Redis", unreachable);
+  }
+}

@@ -1,0 +1,71 @@
+package org.failoverdashboard.monitoring.internal.redis;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.redisson.api.BatchOptions;
+import org.redisson.api.BatchOptions.ExecutionMode;
+import org.redisson.api.RBatch;
+import org.redisson.api.RScoredSortedSetAsync;
+import org.redisson.api.RedissonClient;
+import org.redisson.client.codec.StringCodec;
+
+/**
+ * Defines the Redis keys and topics of the live state, and writes to them.
+ *
+ * <ul>
+ *   <li>{@code failover:view:{cluster}:observer}: the latest {@link SharedViewMessage}, which expires
+ *       unless its instance renews it;
+ *   <li>{@code failover:observers:{cluster}}: the instances that monitor the cluster, scored by
+ *       their last write in epoch milliseconds;
+ *   <li>{@code failover:changes}: a topic of {@link SharedViewMessage} messages;
+ *   <li>{@code failover:inventory}: a topic whose messages name an instance that edited the
+ *       inventory, so that the others refresh it.
+ * </ul>
+ *
+ * <p>The cluster id is the hash tag, so that in Redis Cluster all its keys share a slot and can be
+ * written in one transaction.
+ */
+final class RedisKeyLayout {
+  static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
+  static final String CHANGES = "failover:changes";
+  static final String INVENTORY = "failover:inventory";
+
+  private RedisKeyLayout() {}
+
+  static String viewKey(ClusterId cluster, String observer) {
+    return "failover:view:{" + cluster + "}:" + observer;
+  }
+
+  static String observersKey(ClusterId cluster) {
+    return "failover:observers:{" + cluster + "}";
+  }
+
+  /**
+   * Stores and publishes a view atomically.
+   *
+   * @throws org.redisson.client.RedisException if Redis does not respond in time
+   */
+  static void write(RedissonClient redis, SharedViewMessage document) {
+    ClusterId cluster = document.view().id();
+    String json = document.json();
+    RBatch batch =
+        redis.createBatch(BatchOptions.defaults().executionMode(ExecutionMode.IN_MEMORY_ATOMIC));
+    var _ =
+        batch
+            .<String>getBucket(viewKey(cluster, document.observer()), StringCodec.INSTANCE)
+            .setAsync(json, TIME_TO_LIVE);
+    addObserver(batch, cluster, document.observer(), document.at());
+    var _ = batch.getTopic(CHANGES, StringCodec.INSTANCE).publishAsync(json);
+    batch.execute();
+  }
+
+  private static void addObserver(RBatch batch, ClusterId cluster, String observer, Instant at) {
+    RScoredSortedSetAsync<String> observers =
+        batch.getScoredSortedSet(observersKey(cluster), StringCodec.INSTANCE);
+    long expired = at.minus(TIME_TO_LIVE).toEpochMilli();
+    var _ = observers.addAsync(at.toEpochMilli(), observer);
+    var _ = observers.removeRangeByScoreAsync(0, true, expired, true);
+    var _ = observers.expireAsync(TIME_TO_LIVE);
+  }
+}

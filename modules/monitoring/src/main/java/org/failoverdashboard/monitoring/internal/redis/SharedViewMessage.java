@@ -1,0 +1,127 @@
+package org.failoverdashboard.monitoring.internal.redis;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sharing.PeerView;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+
+/**
+ * The JSON message in which an instance shares its view of a cluster and its failed probes.
+ *
+ * @param at when it was written, on the instance's wall clock
+ */
+record SharedViewMessage(String observer, Instant at, ClusterView view, List<Unusable> unusable) {
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .addModule(new JavaTimeModule())
+          .addModule(
+              new SimpleModule()
+                  .addSerializer(ClusterId.class, ToStringSerializer.instance)
+                  .addSerializer(NodeId.class, ToStringSerializer.instance)
+                  .addSerializer(Lsn.class, ToStringSerializer.instance))
+          .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+          .build();
+
+  /**
+   * A node that the instance cannot probe.
+   *
+   * @param since when the failure began, on the instance's wall clock
+   */
+  record Unusable(NodeId node, FailureKind kind, Instant since) {}
+
+  static SharedViewMessage of(
+      String observer, ClusterView view, ClusterObservations seen, long nowNanos, Instant now) {
+    List<Unusable> unusable =
+        seen.nodes().stream()
+            .map(node -> unusable(node, nowNanos, now))
+            .flatMap(Optional::stream)
+            .toList();
+    return new SharedViewMessage(observer, now, view, unusable);
+  }
+
+  String json() {
+    try {
+      return JSON.writeValueAsString(this);
+    } catch (JsonProcessingException impossible) {
+      throw new IllegalStateException("Cannot serialize a cluster view", impossible);
+    }
+  }
+
+  private static Optional<Unusable> unusable(NodeObservations node, long nowNanos, Instant now) {
+    long since = node.unusableSince().orElse(nowNanos);
+    return node.failure()
+        .map(failed ->
+            new Unusable(
+                node.node().id(), failed.kind(), now.minus(Duration.ofNanos(nowNanos - since))));
+  }
+
+  /**
+   * Parses only the fields needed, because other versions may add fields or enum values.
+   *
+   * @throws IllegalArgumentException if the message is malformed
+   */
+  static PeerView parsePeerView(String json) {
+    try {
+      JsonNode document = JSON.readTree(json);
+      JsonNode view = document.path("view");
+      Map<String, String> names = new HashMap<>();
+      view.path("nodes").forEach(n -> names.put(n.path("id").asText(), n.path("name").asText()));
+      return new PeerView(
+          document.path("observer").asText(),
+          new ClusterId(UUID.fromString(view.path("id").asText())),
+          view.path("name").asText(),
+          view.path("term").asLong(),
+          kind(Diagnosis.Kind.class, view.path("diagnosis"), Diagnosis.Kind.UNKNOWN),
+          view.path("diagnosis").path("evidence").asText(),
+          unusable(document.path("unusable"), names),
+          Duration.ZERO);
+    } catch (JsonProcessingException | DateTimeParseException malformed) {
+      throw new IllegalArgumentException("Malformed cluster view message", malformed);
+    }
+  }
+
+  private static List<PeerView.Unusable> unusable(JsonNode all, Map<String, String> names) {
+    List<PeerView.Unusable> unusable = new ArrayList<>();
+    for (JsonNode one : all) {
+      String id = one.path("node").asText();
+      unusable.add(
+          new PeerView.Unusable(
+              names.getOrDefault(id, id),
+              kind(FailureKind.class, one, FailureKind.ERROR),
+              Instant.parse(one.path("since").asText())));
+    }
+    return unusable;
+  }
+
+  private static <E extends Enum<E>> E kind(Class<E> type, JsonNode holder, E otherwise) {
+    try {
+      return Enum.valueOf(type, holder.path("kind").asText());
+    } catch (IllegalArgumentException ofAnotherVersion) {
+      return otherwise;
+    }
+  }
+}

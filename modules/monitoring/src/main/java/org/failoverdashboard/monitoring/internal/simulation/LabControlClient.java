@@ -1,0 +1,98 @@
+package org.failoverdashboard.monitoring.internal.simulation;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.StringReader;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
+
+/**
+ * An HTTP client for the control endpoint of the local lab. It reads the loopback port and token
+ * from a file on every request, because the lab rewrites the file at each start.
+ */
+final class LabControlClient {
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final Path file;
+  private final HttpClient http = HttpClient.newBuilder().connectTimeout(LIMIT).build();
+
+  /**
+   * @param file written by the lab and readable only by its owner
+   */
+  LabControlClient(Path file) {
+    this.file = file;
+  }
+
+  /** Returns each lab node's monitoring address by {@code cluster/node}. */
+  Map<String, String> addresses() throws LabRefusedException {
+    try {
+      return JSON.readValue(send("GET", "addresses", Map.of()), new TypeReference<>() {});
+    } catch (IOException e) {
+      throw new LabRefusedException("The lab returned a malformed response.", e);
+    }
+  }
+
+  void command(String name, Map<String, String> parameters) throws LabRefusedException {
+    send("POST", name, parameters);
+  }
+
+  private String send(String method, String name, Map<String, String> parameters)
+      throws LabRefusedException {
+    try {
+      Properties control = new Properties();
+      control.load(new StringReader(Files.readString(file)));
+      String address = "http://127.0.0.1:" + control.getProperty("port") + "/" + name;
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create(address + query(parameters)))
+              .timeout(LIMIT)
+              .header("Authorization", "Bearer " + control.getProperty("token"))
+              .method(method, BodyPublishers.noBody())
+              .build();
+      HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+      if (answer.statusCode() != 200) {
+        throw new LabRefusedException("The lab refused: " + answer.body());
+      }
+      return answer.body();
+    } catch (IOException e) {
+      throw new LabRefusedException(
+          "The lab is not responding. Check that it is still running.", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LabRefusedException(
+          "The request to the lab was interrupted because Failover Dashboard is stopping.", e);
+    }
+  }
+
+  private static String query(Map<String, String> parameters) {
+    return parameters.entrySet().stream()
+        .map(it -> it.getKey() + "=" + URLEncoder.encode(it.getValue(), StandardCharsets.UTF_8))
+        .collect(Collectors.joining("&", "?", ""));
+  }
+
+  /** Signals that a request to the lab failed. The message is for users. */
+  static final class LabRefusedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    LabRefusedException(String sentence) {
+      super(sentence);
+    }
+
+    LabRefusedException(String sentence, Throwable cause) {
+      super(sentence, cause);
+    }
+  }
+}

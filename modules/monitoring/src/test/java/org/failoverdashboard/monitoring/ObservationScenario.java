@@ -1,0 +1,172 @@
+package org.failoverdashboard.monitoring;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the observations of a test cluster over time. Times are milliseconds on a monotonic clock
+ * with an arbitrary negative origin.
+ */
+public final class ObservationScenario {
+  private static final long ORIGIN_NANOS = -1_234_567_890_123L;
+
+  private ClusterObservations seen;
+  private long nowMs;
+
+  private ObservationScenario(Cluster cluster) {
+    this.seen =
+        new ClusterObservations(
+            cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
+  }
+
+  /** A cluster of these nodes; the first is the published primary. Nothing was seen yet. */
+  public static ObservationScenario of(String... names) {
+    return new ObservationScenario(cluster(names));
+  }
+
+  /** A cluster of which every node was seen healthy at 0 ms. */
+  public static ObservationScenario healthy(String... names) {
+    ObservationScenario observationScenario = of(names).answers(names[0], ServerStates.primary("0/1000"));
+    for (String standby : Arrays.asList(names).subList(1, names.length)) {
+      observationScenario.answers(standby, ServerStates.standbyOf(names[0], "0/1000"));
+    }
+    return observationScenario;
+  }
+
+  public static Cluster cluster(String... names) {
+    return new Cluster(
+        new ClusterId(id("cluster")),
+        "orders",
+        Policy.FASTEST,
+        Arrays.stream(names).map(ObservationScenario::node).toList(),
+        1,
+        new NodeId(id(names[0])),
+        false,
+        1);
+  }
+
+  static Node node(String name) {
+    return new Node(
+        new NodeId(id(name)),
+        name,
+        "region-" + name,
+        new HostPort(name, 5432),
+        replicationAddress(name),
+        Promotion.ALLOWED,
+        0,
+        false);
+  }
+
+  static HostPort replicationAddress(String name) {
+    return new HostPort(name, 5433);
+  }
+
+  public ObservationScenario at(long ms) {
+    nowMs = ms;
+    return this;
+  }
+
+  public ObservationScenario answers(String name, ServerState state) {
+    return observed(name, new ProbeResult.Answered(state));
+  }
+
+  public ObservationScenario fails(String name, FailureKind kind) {
+    return observed(name, new ProbeResult.Failed(kind, kind.name()));
+  }
+
+  /** Records the result of a test write. */
+  public ObservationScenario checked(String name, WriteCheck.Result result) {
+    seen = seen.withWriteCheck(new NodeId(id(name)), new WriteCheck(nowNanos(), result));
+    return this;
+  }
+
+  /** Records the node as a former primary. */
+  public ObservationScenario replaced(String name) {
+    seen = seen.withFormerPrimaries(Set.of(new NodeId(id(name))));
+    return this;
+  }
+
+  /** Records that a failover saw the standby streaming from the given node. */
+  public ObservationScenario streams(String standby, String from) {
+    seen = seen.withStreaming(new NodeId(id(standby)), replicationAddress(from), nowNanos());
+    return this;
+  }
+
+  public ObservationScenario policy(Policy policy) {
+    return with(seen.cluster().with(policy));
+  }
+
+  /** The inventory changes. */
+  public ObservationScenario with(Cluster changed) {
+    seen = seen.with(changed);
+    return this;
+  }
+
+  /** No primary is published any more. */
+  public ObservationScenario unpublished() {
+    return published(null);
+  }
+
+  public ObservationScenario published(@Nullable String name) {
+    return with(seen.cluster().withTerm(2, name == null ? null : new NodeId(id(name))));
+  }
+
+  public ObservationScenario paused() {
+    Cluster is = seen.cluster();
+    return with(
+        new Cluster(
+            is.id(), is.name(), is.policy(), is.nodes(), 1, is.primary(), true, is.version()));
+  }
+
+  public ObservationScenario inMaintenance(String name) {
+    return with(seen.cluster().withNodesInMaintenance(Set.of(new NodeId(id(name)))));
+  }
+
+  public ClusterObservations seen() {
+    return seen;
+  }
+
+  public NodeObservations seen(String name) {
+    return seen.node(new NodeId(id(name))).orElseThrow();
+  }
+
+  public long nowNanos() {
+    return nanos(nowMs);
+  }
+
+  public Instant now() {
+    return Instant.EPOCH.plusMillis(nowMs);
+  }
+
+  public static long nanos(long ms) {
+    return ORIGIN_NANOS + Duration.ofMillis(ms).toNanos();
+  }
+
+  private ObservationScenario observed(String name, ProbeResult result) {
+    seen = seen.after(new Observation(new NodeId(id(name)), "test", now(), nowNanos(), result));
+    return this;
+  }
+
+  private static UUID id(String name) {
+    return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,157 @@
+package org.failoverdashboard.monitoring.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.monitoring.ObservationScenario;
+import org.failoverdashboard.monitoring.ServerStates;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+
+/** Tests how views are published, including while a slow listener holds the lock. */
+@Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
+class ClusterMonitorTest {
+  private final SystemTime time = new SystemTime();
+  private final Cluster cluster = ObservationScenario.cluster("eu");
+  private final Slow slow = new Slow();
+  private final ClusterMonitor watch = new ClusterMonitor(cluster, slow, time);
+
+  @BeforeEach
+  void somethingIsBeingAnnounced() throws InterruptedException {
+    Thread.ofVirtual().start(() -> watch.observed(answeredTwoSecondsAgo()));
+    assertThat(slow.listening.await(10, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @AfterEach
+  void end() {
+    slow.mayGoOn.countDown();
+  }
+
+  @Test
+  void readersAreNotBlockedBySlowListener() {
+    assertThat(watch.view().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
+    assertThat(watch.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
+    assertThat(watch.observations().cluster()).isEqualTo(cluster);
+  }
+
+  @Test
+  void reevaluationIsNotBlockedBySlowListener() {
+    assertThat(ClusterMonitor.needsReevaluation(watch.observations(), time.nanoTime())).isTrue();
+
+    watch.reevaluate();
+    watch.changed(cluster);
+
+    assertThat(slow.mayGoOn.getCount()).isEqualTo(1);
+  }
+
+  @Test
+  void unchangedViewIsNotPublishedWhilePrimaryResponds() {
+    AtomicInteger told = new AtomicInteger();
+    ClusterMonitor quick = new ClusterMonitor(cluster, counting(told), time);
+    quick.observed(answeredTwoSecondsAgo());
+    assertThat(ClusterMonitor.needsReevaluation(quick.observations(), time.nanoTime())).isTrue();
+
+    quick.reevaluate();
+    assertThat(told).hasValue(1);
+
+    quick.observed(failedTwoSecondsAgo());
+    quick.reevaluate();
+    assertThat(told).as("an outage is re-evaluated as time passes").hasValue(3);
+  }
+
+  @Test
+  void viewIsTimestampedBeforeListenersRun() {
+    ManualTime manual = new ManualTime();
+    Instant known = manual.now();
+    List<ClusterViewChanged> told = new ArrayList<>();
+    var events =
+        new ClusterMonitor.Events(
+            _ -> manual.pass(Duration.ofMillis(5)),
+            told::add,
+            _ -> {},
+            new StateChangeEvents("fra-1", UUID::randomUUID, manual));
+
+    new ClusterMonitor(cluster, events, manual).observed(answeredTwoSecondsAgo());
+
+    assertThat(told).extracting(ClusterViewChanged::at).containsExactly(known);
+  }
+
+  /** A cluster that was imported paused has no published primary until it is resumed. */
+  @Test
+  void newPausedClusterRoutesToItsOnlyWriter() {
+    Cluster added = ObservationScenario.of("eu").unpublished().paused().seen().cluster();
+    ClusterMonitor quick = new ClusterMonitor(added, counting(new AtomicInteger()), time);
+    assertThat(quick.view().successor()).isNull();
+
+    quick.observed(answeredTwoSecondsAgo());
+    assertThat(quick.view().successor()).isEqualTo(added.nodes().getFirst().id());
+  }
+
+  private Observation answeredTwoSecondsAgo() {
+    return observation(new ProbeResult.Answered(ServerStates.primary("0/1000")));
+  }
+
+  private Observation failedTwoSecondsAgo() {
+    return observation(new ProbeResult.Failed(FailureKind.TIMED_OUT, "no answer"));
+  }
+
+  private Observation observation(ProbeResult result) {
+    return new Observation(
+        cluster.nodes().getFirst().id(),
+        "fra-1",
+        time.now(),
+        time.nanoTime() - Duration.ofSeconds(2).toNanos(),
+        result);
+  }
+
+  private static MonitoringListener counting(AtomicInteger told) {
+    return new MonitoringListener() {
+      @Override
+      public void observed(ClusterObserved observed) {
+        told.incrementAndGet();
+      }
+
+      @Override
+      public void changed(ClusterView before, ClusterViewChanged after) {}
+    };
+  }
+
+  private static final class Slow implements MonitoringListener {
+    final CountDownLatch listening = new CountDownLatch(1);
+    final CountDownLatch mayGoOn = new CountDownLatch(1);
+
+    @Override
+    public void observed(ClusterObserved observed) {
+      listening.countDown();
+      try {
+        mayGoOn.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    @Override
+    public void changed(ClusterView before, ClusterViewChanged after) {}
+  }
+}

@@ -1,0 +1,21 @@
+package org.failoverdashboard.monitoring.internal;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.failoverdashboard.lab.LabSpec;
+
+/**
+ * Runs the unresponsive-primary tests on PostgreSQL 15, whose receiver timeout counts from the last
+ * message.
+ */
+class UnresponsiveOlderPrimaryIT extends UnresponsivePrimaryIT {
+  private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
+
+  @Override
+  LabSpec servers(LabSpec spec) {
+    assumeTrue(Files.exists(SERVER), "apt-get install postgresql-15");
+    return spec.installedIn(SERVER);
+  }
+}

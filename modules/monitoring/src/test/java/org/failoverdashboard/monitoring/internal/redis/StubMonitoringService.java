@@ -1,0 +1,71 @@
+package org.failoverdashboard.monitoring.internal.redis;
+
+import static org.failoverdashboard.monitoring.ServerStates.primary;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.monitoring.ObservationScenario;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
+
+/** A monitoring stub that serves the observations of one {@link ObservationScenario}. */
+record StubMonitoringService(ObservationScenario scene) implements MonitoringService {
+  /** Records another probe of the primary and returns the view. */
+  ClusterView view() {
+    scene.answers("eu", primary("0/2000"));
+    Cluster cluster = scene.seen().cluster();
+    return new ClusterView(
+        cluster.id(),
+        cluster.name(),
+        cluster.term(),
+        cluster.primary(),
+        ClusterDiagnoser.diagnose(scene.seen(), scene.nowNanos()),
+        cluster.paused(),
+        List.of(),
+        List.of(),
+        scene.now());
+  }
+
+  /** Returns the view's Redis key. */
+  String key() {
+    return RedisKeyLayout.viewKey(scene.seen().cluster().id(), instanceName());
+  }
+
+  @Override
+  public List<ClusterObserved> all() {
+    return List.of(
+        new ClusterObserved(scene.seen(), ClusterDiagnoser.diagnose(scene.seen(), scene.nowNanos())));
+  }
+
+  @Override
+  public Optional<ClusterObserved> cluster(ClusterId id) {
+    return all().stream().findFirst();
+  }
+
+  @Override
+  public Diagnosis diagnosisOf(ClusterObservations seen) {
+    return ClusterDiagnoser.diagnose(seen, scene.nowNanos());
+  }
+
+  @Override
+  public void probeNow(ClusterId cluster, Collection<Node> nodes, Duration timeout) {}
+
+  @Override
+  public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {}
+
+  @Override
+  public String instanceName() {
+    return "scene";
+  }
+}

@@ -1,8 +1,0 @@
-package org.failoverdashboard.regions.api.edits;
-
-/**
- * A stored form with its version.
- *
- * @param version for optimistic locking; a node uses its cluster's version
- */
-public record Stored<T>(T form, long version) {}

@@ -1,0 +1,42 @@
+package org.failoverdashboard.regions.api.inventory;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The details of a cluster pause or node maintenance.
+ *
+ * @param by who requested it
+ * @param since the start, by the wall clock of the instance that handled the request
+ * @param reason the reason that the user gave
+ * @param until the expiry; null if it must be ended manually
+ */
+public record Suspension(Actor by, Instant since, String reason, @Nullable Instant until) {
+  private static final DateTimeFormatter MOMENT =
+      DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
+
+  /** Creates a suspension without an expiry. */
+  public Suspension(Actor by, Instant since, String reason) {
+    this(by, since, reason, null);
+  }
+
+  /** Whether it has expired. */
+  public boolean isExpired(Instant now) {
+    return until != null && !now.isBefore(until);
+  }
+
+  /**
+   * Returns a message suffix such as {@code " (admin: new kernel)"}, or an empty string for null.
+   */
+  public static String describe(@Nullable Suspension said) {
+    if (said == null) {
+      return "";
+    }
+    String until = said.until() == null ? "" : ", until " + MOMENT.format(said.until());
+    return " (" + said.by().name() + until + ": " + said.reason() + ")";
+  }
+}

@@ -1,0 +1,26 @@
+package org.failoverdashboard.regions.api.policy;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The policy's choice for a failure in which a failover may help but is not provably safe. */
+public enum FailureResponse {
+  /** Raise an alert and let an operator decide. */
+  ALERT,
+  /** Fail over automatically. */
+  FAIL_OVER;
+
+  /** Parses the name used in documents. Returns null for an unknown name. */
+  public static @Nullable FailureResponse of(@Nullable String word) {
+    for (FailureResponse response : values()) {
+      if (response.word().equals(word)) {
+        return response;
+      }
+    }
+    return null;
+  }
+
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

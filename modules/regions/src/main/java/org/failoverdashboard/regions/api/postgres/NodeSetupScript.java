@@ -1,0 +1,73 @@
+package org.failoverdashboard.regions.api.postgres;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+
+/**
+ * The commands that give Failover Dashboard least-privilege access to a cluster's servers.
+ *
+ * @param sql run once by a superuser in psql on the primary; replicates to the standbys
+ * @param hba the {@code pg_hba.conf} line for every server
+ * @param command a shell command that adds the line; run as the user postgres on every server
+ */
+public record NodeSetupScript(String sql, String hba, String command) {
+  private static final String ROLES = read();
+
+  /**
+   * Builds the commands. They set {@code password_encryption}, because an MD5 password (the default
+   * before version 14) fails SCRAM authentication (PostgreSQL manual, 20.5 and "psql").
+   *
+   * @param address the address that Failover Dashboard connects from
+   * @param port selects the server if its host runs several
+   */
+  public static NodeSetupScript of(String user, String database, String address, int port) {
+    String role = quoted(user);
+    String sql =
+        """
+        %s
+        CREATE ROLE %s LOGIN REPLICATION CONNECTION LIMIT 20;
+        GRANT failover_act TO %s;
+        SET password_encryption = 'scram-sha-256';
+        \\password %s
+        """
+            .formatted(ROLES, role, role, role);
+    String bits = address.contains(":") ? "/128" : "/32";
+    String hba =
+        "hostssl  %s  %s  %s%s  scram-sha-256"
+            .formatted(inFile(database), inFile(user), address, bits);
+    String command =
+        "echo '%1$s' >>\"$(%2$s 'SHOW hba_file')\" && %2$s 'SELECT pg_reload_conf()'"
+            .formatted(hba.replace("'", "'\\''"), "psql -p " + port + " -XAtc");
+    return new NodeSetupScript(sql, hba, command);
+  }
+
+  /** Quotes an identifier where necessary (PostgreSQL manual, 4.1.1). */
+  private static String quoted(String name) {
+    return name.matches("[a-z_][a-z0-9_]*") ? name : '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  /** Quotes {@code pg_hba.conf} keywords such as {@code all} (PostgreSQL manual, 20.1). */
+  private static String inFile(String name) {
+    return name.matches("[a-z0-9_]+") && !name.matches("all|sameuser|samerole|replication")
+        ? name
+        : '"' + name + '"';
+  }
+
+  /** The statements of docs/roles.sql. */
+  private static String read() {
+    try (InputStream script = NodeSetupScript.class.getResourceAsStream("roles.sql")) {
+      if (script == null) {
+        throw new IllegalStateException("The resource roles.sql is missing");
+      }
+      return new String(script.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("--"))
+          .collect(Collectors.joining("\n"));
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read roles.sql", e);
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package org.failoverdashboard.regions.api.postgres;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Queries a server for all privileges that Failover Dashboard uses. docs/roles.sql grants them. */
+public final class PrivilegeQueries {
+  /** The first version with per-parameter privileges (PostgreSQL manual, E.19, "GRANT"). */
+  private static final int SETTINGS_GRANTED_SINCE = 15;
+
+  /**
+   * Since version 17, ALTER SYSTEM can be disabled even for superusers (PostgreSQL manual, 19.1,
+   * {@code allow_alter_system}). Kubernetes operators do this.
+   */
+  private static final String ALTER_SYSTEM =
+      "coalesce(current_setting('allow_alter_system', true), 'on')::bool";
+
+  private static final String ALLOW_ALTER_SYSTEM =
+      "allow_alter_system = on in postgresql.conf, then SELECT pg_reload_conf()";
+
+  private static final String SUPERUSER = "current_setting('is_superuser')::bool";
+
+  /** The privilege to read {@code pg_file_settings}. */
+  public static final String SETTINGS_FILES = "read-settings-files";
+
+  /** The privilege to read {@code pg_hba_file_rules}. */
+  public static final String ACCESS_RULES = "read-access-rules";
+
+  /** The privilege to terminate superuser sessions, which only superusers have. */
+  public static final String SUPERUSERS = "end-sessions-of-superusers";
+
+  /** The id prefix of privileges to change a parameter. */
+  private static final String SET = "set-";
+
+  /** The privilege to change {@code primary_slot_name}. */
+  public static final String SLOT_NAME = SET + "primary-slot-name";
+
+  /**
+   * @param condition true where the current user has it
+   * @param grant with %s for the user
+   */
+  private record PrivilegeDefinition(String right, String condition, String neededFor, String grant) {}
+
+  private static final List<PrivilegeDefinition> ANY_VERSION =
+      List.of(
+          new PrivilegeDefinition(
+              "watch",
+              "pg_has_role('pg_monitor', 'usage')",
+              "to read WAL positions, lag, WAL receiver status and settings",
+              "GRANT pg_monitor TO %s"),
+          new PrivilegeDefinition(
+              "read-settings",
+              "pg_has_role('pg_read_all_settings', 'usage')",
+              "to save a standby's primary_conninfo before detaching it",
+              "GRANT pg_read_all_settings TO %s"),
+          new PrivilegeDefinition(
+              SETTINGS_FILES,
+              "has_table_privilege('pg_file_settings', 'select')"
+                  + " and has_function_privilege('pg_show_all_file_settings()', 'execute')",
+              "to read ALTER SYSTEM settings before a promotion or switchover",
+              "GRANT SELECT ON pg_file_settings TO %1$s;"
+                  + " GRANT EXECUTE ON FUNCTION pg_show_all_file_settings() TO %1$s"),
+          new PrivilegeDefinition(
+              ACCESS_RULES,
+              "has_table_privilege('pg_hba_file_rules', 'select')"
+                  + " and has_function_privilege('pg_hba_file_rules()', 'execute')",
+              "to check that other nodes can stream from a promoted standby",
+              "GRANT SELECT ON pg_hba_file_rules TO %1$s;"
+                  + " GRANT EXECUTE ON FUNCTION pg_hba_file_rules() TO %1$s"),
+          new PrivilegeDefinition(
+              "promote",
+              "has_function_privilege('pg_promote(boolean, integer)', 'execute')",
+              "to promote a standby",
+              "GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO %s"),
+          new PrivilegeDefinition(
+              "reload",
+              "has_function_privilege('pg_reload_conf()', 'execute')",
+              "to reload the configuration",
+              "GRANT EXECUTE ON FUNCTION pg_reload_conf() TO %s"),
+          new PrivilegeDefinition(
+              "end-sessions",
+              "pg_has_role('pg_signal_backend', 'usage')",
+              "to terminate sessions during a switchover and on a former primary",
+              "GRANT pg_signal_backend TO %s"),
+          new PrivilegeDefinition(
+              SUPERUSERS,
+              SUPERUSER,
+              "to switch over while a superuser is connected",
+              "ALTER ROLE %s SUPERUSER"),
+          new PrivilegeDefinition(
+              "keep-slots",
+              "(select rolsuper or rolreplication from pg_roles where rolname = current_user)",
+              "to create and drop replication slots, and to stop former primaries from"
+                  + " streaming to standbys",
+              "ALTER ROLE %s REPLICATION"),
+          new PrivilegeDefinition(
+              "read-histories",
+              "has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'execute')",
+              "to find where the timelines of two servers diverged",
+              "GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO %s"));
+
+  private static final List<PrivilegeDefinition> SETTINGS =
+      List.of(
+          setting("primary_conninfo", "to detach standbys and point them to a new primary"),
+          setting(
+              "primary_slot_name",
+              "to let a standby stream when its replication slot cannot be created"),
+          setting("synchronous_standby_names", "to switch over without data loss"),
+          setting("default_transaction_read_only", "to make a former primary read-only"),
+          setting("synchronous_commit", "to block commits on a fenced primary"),
+          setting(
+              "wal_receiver_timeout",
+              "to make standbys request a reply from an unresponsive primary"));
+
+  private PrivilegeQueries() {}
+
+  private static PrivilegeDefinition setting(String name, String neededFor) {
+    return new PrivilegeDefinition(
+        SET + name.toLowerCase(Locale.ROOT).replace('_', '-'),
+        "has_parameter_privilege('" + name + "', 'alter system')",
+        neededFor,
+        "GRANT ALTER SYSTEM ON PARAMETER " + name + " TO %s");
+  }
+
+  /** Before version 15, only superusers can use ALTER SYSTEM. */
+  private static PrivilegeDefinition ofSuperuser(PrivilegeDefinition setting) {
+    return new PrivilegeDefinition(setting.right(), SUPERUSER, setting.neededFor(), "ALTER ROLE %s SUPERUSER");
+  }
+
+  /** Checks all privileges in one round trip. */
+  public static List<NodePrivilege> query(Connection connection) throws SQLException {
+    boolean granted = connection.getMetaData().getDatabaseMajorVersion() >= SETTINGS_GRANTED_SINCE;
+    List<PrivilegeDefinition> questions =
+        Stream.concat(
+                ANY_VERSION.stream(),
+                SETTINGS.stream().map(each -> granted ? each : ofSuperuser(each)))
+            .toList();
+    String sql =
+        questions.stream()
+            .map(PrivilegeDefinition::condition)
+            .collect(
+                Collectors.joining(
+                    ", ", "select quote_ident(current_user), " + ALTER_SYSTEM + ", ", ""));
+    try (PreparedStatement statement = connection.prepareStatement(sql);
+        ResultSet row = statement.executeQuery()) {
+      row.next();
+      List<NodePrivilege> rights = new ArrayList<>();
+      boolean alterable = row.getBoolean(2);
+      for (PrivilegeDefinition each : questions) {
+        boolean off = !alterable && each.right().startsWith(SET);
+        boolean given = row.getBoolean(rights.size() + 3) && !off;
+        String grant = off ? ALLOW_ALTER_SYSTEM : each.grant().formatted(row.getString(1));
+        rights.add(new NodePrivilege(each.right(), given, each.neededFor(), grant));
+      }
+      return List.copyOf(rights);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package org.failoverdashboard.regions.api.postgres;
+
+import java.util.List;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+
+/** Enables and reverts synchronous replication for a cluster, for failover without data loss. */
+public interface SynchronousReplicationService {
+  /**
+   * Sets each standby's application name to its node name, enables synchronous replication on every
+   * server (the primary last), and sets the allowed data loss to zero. Calling it again updates the
+   * servers to the current node list.
+   *
+   * @return the new {@code synchronous_standby_names}
+   * @throws NotInInventoryException if the cluster does not exist
+   * @throws InventoryConflictException if a precondition fails; commit behavior is then unchanged
+   * @throws InvalidInputException if a server rejects the connection or a setting
+   */
+  String enable(String cluster, Actor by) throws InterruptedException;
+
+  /**
+   * Restores the server settings (the primary first) and the data loss limit that {@link
+   * #enable} replaced, if it was used. Later manual changes and application names are kept.
+   *
+   * @return a message for each restored or kept setting
+   * @throws NotInInventoryException if the cluster does not exist
+   * @throws InvalidInputException if a server rejects the connection; nothing is changed then
+   */
+  List<String> revert(String cluster, Actor by);
+}

@@ -1,0 +1,195 @@
+package org.failoverdashboard.regions.domain;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.network.HostPort;
+
+/** Validates the consistency of the whole inventory after an edit. */
+final class InventoryConsistencyValidator {
+  private final InventoryDraft draft;
+  private final ViolationCollector violationCollector;
+
+  InventoryConsistencyValidator(InventoryDraft draft, ViolationCollector violationCollector) {
+    this.draft = draft;
+    this.violationCollector = violationCollector;
+  }
+
+  /**
+   * @throws InventoryConflictException if the edit would remove a cluster's primary
+   */
+  void run() {
+    primariesStay();
+    Map<HostPort, String> addresses = new HashMap<>();
+    untouchedNodesFirst(addresses);
+    for (DeclaredCluster cluster : draft.after().clusters()) {
+      regionOrderIsKnown(cluster);
+      patroniHasItsPassword(cluster);
+      patroniIsReached(cluster);
+      for (DeclaredNode node : cluster.nodes()) {
+        regionIsKnown(cluster, node);
+        if (isNamed(cluster, node)) {
+          addressIsFree(cluster, node, addresses);
+          passwordIsThere(cluster, node);
+        }
+      }
+    }
+  }
+
+  private void primariesStay() {
+    for (DeclaredCluster before : draft.before().clusters()) {
+      String cluster = before.name();
+      draft.after().cluster(cluster).ifPresent(after -> primaryStays(before, after));
+    }
+  }
+
+  private static void primaryStays(DeclaredCluster before, DeclaredCluster after) {
+    before
+        .primary()
+        .filter(primary -> after.node(primary.name()).isEmpty())
+        .ifPresent(primary -> {
+          throw new InventoryConflictException(
+              "nodes",
+              primary.name()
+                  + " is the primary of "
+                  + before.name()
+                  + "; switch over to another node first, or delete the whole cluster");
+        });
+  }
+
+  /** Ensures that a conflict is reported on the submitted node, regardless of cluster order. */
+  private void untouchedNodesFirst(Map<HostPort, String> addresses) {
+    for (DeclaredCluster cluster : draft.after().clusters()) {
+      for (DeclaredNode node : cluster.nodes()) {
+        if (!isNamed(cluster, node)) {
+          addresses.put(node.address(), cluster.name() + "/" + node.name());
+        }
+      }
+    }
+  }
+
+  private void addressIsFree(
+      DeclaredCluster cluster, DeclaredNode node, Map<HostPort, String> addresses) {
+    String name = cluster.name() + "/" + node.name();
+    String other = addresses.putIfAbsent(node.address(), name);
+    if (other != null) {
+      violationCollector.add(
+          path(cluster, node) + "host",
+          node.address()
+              + " is already the address of "
+              + other
+              + "; each server can be registered only once");
+    }
+  }
+
+  /** A stored password is reused only for the address that it was entered for. */
+  private void patroniHasItsPassword(DeclaredCluster cluster) {
+    PatroniApi api = cluster.patroni();
+    boolean lacks = api != null && api.user() != null && api.password() == null;
+    boolean before =
+        draft
+            .before()
+            .cluster(cluster.name())
+            .filter(it -> Objects.equals(it.patroni(), api))
+            .isPresent();
+    if (lacks && !before) {
+      violationCollector.add(
+          draft.paths().getOrDefault(InventoryDraft.key(cluster), "") + "patroni",
+          "must include the user's password: https://user:password@{host}:8008");
+    }
+  }
+
+  /** Skips stored hosts, so that they do not block other edits of the cluster. */
+  private void patroniIsReached(DeclaredCluster cluster) {
+    PatroniApi api = cluster.patroni();
+    DeclaredCluster before =
+        draft.before().cluster(cluster.name()).filter(it -> it.patroni() != null).orElse(null);
+    for (DeclaredNode node : cluster.nodes()) {
+      boolean stored =
+          before != null
+              && before.node(node.name()).filter(it -> it.host().equals(node.host())).isPresent();
+      if (api != null && !stored && !api.isValidHost(node.host())) {
+        violationCollector.add(
+            isNamed(cluster, node)
+                ? path(cluster, node) + "host"
+                : draft.paths().getOrDefault(InventoryDraft.key(cluster), "") + "patroni",
+            "The Patroni API cannot be reached at "
+                + node.host()
+                + ": use its IP address, or a name of letters, digits and hyphens that"
+                + " does not end in a number");
+      }
+    }
+  }
+
+  private void passwordIsThere(DeclaredCluster cluster, DeclaredNode node) {
+    if (!(node.secret() instanceof PasswordSource.Stored)) {
+      return;
+    }
+    Optional<DeclaredNode> before =
+        draft.before().cluster(cluster.name()).flatMap(known -> known.node(node.name()));
+    if (before.isEmpty()) {
+      violationCollector.add(
+          path(cluster, node) + "password",
+          "is missing; specify password, or password_reference as env:NAME or file:/PATH");
+    } else if (!before.get().address().equals(node.address())) {
+      // Otherwise a user who can edit the node could send its password to their own server.
+      violationCollector.add(
+          path(cluster, node) + "password",
+          "must be entered again when the address changes; the stored password is only"
+              + " sent to "
+              + before.get().address());
+    }
+  }
+
+  private void regionIsKnown(DeclaredCluster cluster, DeclaredNode node) {
+    if (draft.after().region(node.region()).isPresent()) {
+      return;
+    }
+    if (isNamed(cluster, node)) {
+      violationCollector.add(path(cluster, node) + "region", unknown(node.region()));
+    } else {
+      violationCollector.add(
+          "regions",
+          "region "
+              + node.region()
+              + " is still used by node "
+              + cluster.name()
+              + "/"
+              + node.name()
+              + "; list the region here, or move the node first");
+    }
+  }
+
+  private void regionOrderIsKnown(DeclaredCluster cluster) {
+    String path = draft.paths().get(InventoryDraft.key(cluster));
+    List<String> order = cluster.policy().regionOrder();
+    for (int i = 0; i < order.size(); i++) {
+      if (draft.after().region(order.get(i)).isEmpty()) {
+        violationCollector.add(
+            path == null ? "regions" : path + "policy.region_order[" + i + "]",
+            unknown(order.get(i)));
+      }
+    }
+  }
+
+  private String unknown(String code) {
+    return "there is no region "
+        + code
+        + "; create it first, with its coordinates: on the Inventory page, with PUT"
+        + " /api/v1/regions/"
+        + code
+        + ", or under regions in an imported document";
+  }
+
+  private boolean isNamed(DeclaredCluster cluster, DeclaredNode node) {
+    return draft.paths().containsKey(InventoryDraft.key(cluster, node));
+  }
+
+  private String path(DeclaredCluster cluster, DeclaredNode node) {
+    return draft.paths().getOrDefault(InventoryDraft.key(cluster, node), "");
+  }
+}

@@ -1,0 +1,98 @@
+package org.failoverdashboard.regions.domain;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.postgres.QuorumStandbyNames;
+
+/**
+ * The changes that enable synchronous replication on all nodes of a cluster.
+ *
+ * @param primary the current primary
+ * @param renamed standbys whose application name differs from their node name
+ * @param names the {@code synchronous_standby_names} for every server
+ * @param streaming how many listed standbys must be streaming before the primary is changed
+ */
+public record SynchronousReplicationPlan(String primary, List<String> renamed, String names, int streaming) {
+  /**
+   * The current state of a server.
+   *
+   * @param names its {@code synchronous_standby_names}
+   * @param mayLead whether it can be promoted; other standbys must not confirm commits, because a
+   *     failover could lose those commits
+   */
+  public record Server(String node, ServerFacts facts, String names, boolean mayLead) {
+    private boolean counts() {
+      return mayLead || !facts.inRecovery();
+    }
+  }
+
+  public SynchronousReplicationPlan {
+    renamed = List.copyOf(renamed);
+  }
+
+  /**
+   * @throws InventoryConflictException if synchronous replication cannot be enabled safely
+   */
+  public static SynchronousReplicationPlan of(List<Server> servers) {
+    List<Server> primaries =
+        servers.stream().filter(server -> !server.facts().inRecovery()).toList();
+    if (primaries.size() != 1) {
+      throw refused(
+          "The cluster must have exactly one primary, but has %d.".formatted(primaries.size()));
+    }
+    Server primary = primaries.getFirst();
+    long counting = servers.stream().filter(Server::counts).count() - 1;
+    long streaming = Math.min(primary.facts().standbys().size(), counting);
+    if (streaming < QuorumStandbyNames.FEWEST_STANDBYS) {
+      throw refused(
+          "Only %d of the 2 required promotable standbys are streaming from %s. With a single standby, writes would stop whenever it is unavailable.%s"
+              .formatted(streaming, primary.node(), revertHint(servers, counting)));
+    }
+    String names =
+        QuorumStandbyNames.of(servers.stream().filter(Server::counts).map(Server::node).toList());
+    servers.forEach(server -> requireReplaceable(server.node(), server.names(), names));
+    List<String> renamed =
+        servers.stream()
+            .filter(server -> server.facts().inRecovery())
+            .filter(server -> !server.facts().ownName().equals(server.node()))
+            .map(Server::node)
+            .toList();
+    return new SynchronousReplicationPlan(primary.node(), renamed, names, QuorumStandbyNames.FEWEST_STANDBYS);
+  }
+
+  /** Explains how to revert if too few nodes remain to update an earlier list. */
+  private static String revertHint(List<Server> servers, long counting) {
+    return counting < QuorumStandbyNames.FEWEST_STANDBYS
+            && servers.stream().anyMatch(it -> QuorumStandbyNames.nodes(it.names()).isPresent())
+        ? " Synchronous replication is already enabled. To disable it, restore the"
+            + " previous settings on the cluster's inventory page, or run ./failover add with"
+            + " --lose-nothing off."
+        : "";
+  }
+
+  /**
+   * Refuses to overwrite a manually chosen value or a fence, which uses the same setting. A list
+   * that Failover Dashboard generated may be replaced.
+   *
+   * @param now the current value
+   * @param wanted the new value
+   */
+  public static void requireReplaceable(String node, String now, String wanted) {
+    if (!now.isBlank() && QuorumStandbyNames.nodes(now).isEmpty() && !words(now).equals(words(wanted))) {
+      throw refused(
+          "%s already has synchronous_standby_names = '%s', which was not changed. Reset it first, then try again."
+              .formatted(node, now));
+    }
+  }
+
+  /** Ignores order, which does not matter in an ANY list. */
+  private static Set<String> words(String setting) {
+    return Set.copyOf(List.of(setting.toLowerCase(Locale.ROOT).split("[\"\\s,()]+", -1)));
+  }
+
+  private static InventoryConflictException refused(String reason) {
+    return new InventoryConflictException("", reason);
+  }
+}

@@ -1,0 +1,301 @@
+package org.failoverdashboard.regions.domain;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.domain.ServerFacts.Standby;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds all servers of a cluster by following {@code pg_stat_wal_receiver} upstream and {@code
+ * pg_stat_replication} downstream.
+ *
+ * <p>Servers are identified by postmaster start time, because names are not unique: Debian sets
+ * {@code cluster_name} to a value such as {@code 15/main}, and unnamed standbys all stream as
+ * {@code walreceiver} (PostgreSQL's walreceiver.c).
+ */
+public final class TopologyWalker {
+  private static final int MOST_SERVERS = 100;
+
+  /** Queries a server's replication state. */
+  @FunctionalInterface
+  public interface FactsQuery {
+    /**
+     * @return the facts, or why there are none
+     */
+    Answer query(HostPort address);
+  }
+
+  /** The result of querying a server. */
+  public sealed interface Answer {
+    record Facts(ServerFacts facts) implements Answer {}
+
+    record QueryFailed(String reason) implements Answer {}
+  }
+
+  /**
+   * A discovered server.
+   *
+   * @param name its application name or cluster name; may be empty or shared
+   * @param replicationAddress the address that its standbys use; null if unknown
+   */
+  public record DiscoveredServer(
+      String name, HostPort address, @Nullable HostPort replicationAddress, boolean primary) {}
+
+  /**
+   * The discovered servers, with notes about missing ones.
+   *
+   * @param keys the valid keys for address overrides
+   */
+  public record Result(
+      String systemIdentifier, List<DiscoveredServer> servers, List<String> notes, List<String> keys) {}
+
+  /**
+   * A candidate address of another server.
+   *
+   * @param name the standby's name; null for an upstream server
+   * @param key the unique key for an address override, or null
+   */
+  private record CandidateAddress(@Nullable String name, HostPort address, @Nullable String key) {
+    /** Standbys with the same name and address are indistinguishable. */
+    List<String> place() {
+      return List.of(String.valueOf(name), address.toString());
+    }
+  }
+
+  /** A standby that was not at its candidate address. It may have been found at another. */
+  private record Missing(String name, String note) {}
+
+  /** A server that answered. */
+  private record Known(String name, HostPort address, ServerFacts facts) {}
+
+  private final FactsQuery factsQuery;
+  private final Map<String, HostPort> addresses;
+  private final Deque<CandidateAddress> leads = new ArrayDeque<>();
+  private final Set<List<String>> followed = new HashSet<>();
+  private final Set<String> keys = new TreeSet<>();
+  private final Map<String, Known> known = new HashMap<>();
+  private final List<Known> inOrder = new ArrayList<>();
+  private final List<Missing> missing = new ArrayList<>();
+  private final List<String> endsOfTheWayUp = new ArrayList<>();
+
+  /**
+   * @param addresses address overrides, keyed by standby name or client address
+   */
+  public TopologyWalker(FactsQuery factsQuery, Map<String, HostPort> addresses) {
+    this.factsQuery = factsQuery;
+    this.addresses = Map.copyOf(addresses);
+  }
+
+  /**
+   * @param seed the server to begin with, which answered {@code first}
+   */
+  public Result from(HostPort seed, ServerFacts first) {
+    visit(new CandidateAddress(null, seed, seed.host()), first);
+    while (!leads.isEmpty() && inOrder.size() < MOST_SERVERS) {
+      CandidateAddress candidateAddress = leads.removeFirst();
+      if (followed.add(candidateAddress.place())) {
+        follow(candidateAddress, first.systemIdentifier());
+      } else if (candidateAddress.name() != null) {
+        recordMissing(
+            new CandidateAddress(candidateAddress.name(), candidateAddress.address(), null),
+            "another standby has the same name and address");
+      }
+    }
+    leads.removeIf(candidateAddress -> followed.contains(candidateAddress.place()));
+    List<String> notes = notes();
+    if (!leads.isEmpty()) {
+      notes.add(
+          "Discovery stopped after %d servers, and %d more may belong to the cluster. Add them as nodes manually."
+              .formatted(MOST_SERVERS, leads.size()));
+    }
+    return new Result(first.systemIdentifier(), servers(), List.copyOf(notes), List.copyOf(keys));
+  }
+
+  private void follow(CandidateAddress candidateAddress, String systemIdentifier) {
+    if (!canBeDeclared(candidateAddress.address())) {
+      recordMissing(candidateAddress, "a node needs a host name or an IPv4 address");
+      return;
+    }
+    switch (factsQuery.query(candidateAddress.address())) {
+      case Answer.QueryFailed(String reason) -> recordMissing(candidateAddress, reason);
+      case Answer.Facts(ServerFacts facts)
+          when !facts.systemIdentifier().equals(systemIdentifier) ->
+          recordMissing(candidateAddress, "that server belongs to another cluster");
+      case Answer.Facts(ServerFacts facts) -> visit(candidateAddress, facts);
+    }
+  }
+
+  private void visit(CandidateAddress candidateAddress, ServerFacts facts) {
+    Known before = known.get(facts.startedAt());
+    if (before != null) {
+      reachedAgain(candidateAddress, before);
+      return;
+    }
+    String name = candidateAddress.name() == null ? facts.ownName() : candidateAddress.name();
+    Known server = new Known(name, candidateAddress.address(), facts);
+    known.put(facts.startedAt(), server);
+    inOrder.add(server);
+    HostPort sender = facts.sender();
+    if (sender != null) {
+      keys.add(sender.host());
+      // A standby found through its upstream needs no lookup of that upstream, whose address
+      // may be internal.
+      if (candidateAddress.name() == null) {
+        leads.addFirst(new CandidateAddress(null, sender, sender.host()));
+      }
+    }
+    facts.standbys().forEach(standby -> leadTo(standby, facts.standbys(), candidateAddress.address().port()));
+  }
+
+  /** Handles a candidate address that leads to a known server, which may still lack a name. */
+  private void reachedAgain(CandidateAddress candidateAddress, Known before) {
+    String name = candidateAddress.name();
+    if (name != null && name.equals(before.name()) && before.facts().inRecovery()) {
+      return;
+    }
+    if (name != null && before.facts().inRecovery() && before.facts().streamsAs() == null) {
+      Known named = new Known(name, before.address(), before.facts());
+      known.put(before.facts().startedAt(), named);
+      inOrder.replaceAll(server -> server.equals(before) ? named : server);
+      return;
+    }
+    recordMissing(candidateAddress, called(before) + " has that address");
+  }
+
+  private static String called(Known server) {
+    return server.facts().inRecovery() ? server.name() : "its primary";
+  }
+
+  private void recordMissing(CandidateAddress candidateAddress, String reason) {
+    String name = candidateAddress.name();
+    String who = name == null ? "The server" : "Standby " + name;
+    String note =
+        "%s was not found at %s: %s.".formatted(who, candidateAddress.address(), reason) + advice(candidateAddress.key());
+    if (name != null) {
+      missing.add(new Missing(name, note));
+      return;
+    }
+    endsOfTheWayUp.add(note);
+    // The override is tried second, because it may be meant for a standby on the same host.
+    HostPort given = candidateAddress.key() == null ? null : addresses.get(candidateAddress.key());
+    if (given != null) {
+      leads.addFirst(new CandidateAddress(null, given, candidateAddress.key()));
+    }
+  }
+
+  private static String advice(@Nullable String key) {
+    return key == null
+        ? " Several standbys with that name connect from there. Give each a unique"
+            + " application_name."
+        : " Specify its address under addresses: %s=HOST:PORT".formatted(key);
+  }
+
+  private static boolean canBeDeclared(HostPort address) {
+    return NodeValidator.address(address.toString()) != null;
+  }
+
+  /** Reports missing standbys by count per name, and missing upstreams if no primary was found. */
+  private List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    if (inOrder.stream().allMatch(server -> server.facts().inRecovery())) {
+      notes.add("No primary was found. Start discovery from the primary's address.");
+      notes.addAll(endsOfTheWayUp);
+    }
+    Map<String, Integer> left = new HashMap<>();
+    for (Missing one : missing) {
+      int more = left.computeIfAbsent(one.name(), name -> streaming(name) - found(name));
+      if (more > 0) {
+        notes.add(one.note());
+        left.put(one.name(), more - 1);
+      }
+    }
+    return notes;
+  }
+
+  private int streaming(String name) {
+    return Math.toIntExact(
+        inOrder.stream()
+            .flatMap(server -> server.facts().standbys().stream())
+            .filter(standby -> standby.applicationName().equals(name))
+            .count());
+  }
+
+  private int found(String name) {
+    return Math.toIntExact(
+        inOrder.stream()
+            .filter(server -> server.facts().inRecovery() && server.name().equals(name))
+            .count());
+  }
+
+  /** A name shared by several addresses, such as Debian's {@code 15/main}, cannot be a key. */
+  private void leadTo(Standby standby, List<Standby> all, int port) {
+    String name = standby.applicationName();
+    String from = standby.clientAddress();
+    HostPort address = null;
+    if (all.stream()
+        .allMatch(
+            it -> !it.applicationName().equals(name) || Objects.equals(it.clientAddress(), from))) {
+      keys.add(name);
+      address = addresses.get(name);
+    }
+    if (from != null) {
+      keys.add(from);
+      address = address == null ? addresses.getOrDefault(from, new HostPort(from, port)) : address;
+    }
+    boolean alone =
+        all.stream()
+            .allMatch(it ->
+                it.applicationName().equals(name) || !Objects.equals(it.clientAddress(), from));
+    String key = from == null || !alone ? name : from;
+    if (Collections.frequency(all, standby) > 1) {
+      key = null;
+    }
+    if (address == null) {
+      missing.add(
+          new Missing(
+              name,
+              "Standby "
+                  + name
+                  + " streams over a Unix socket, so its address is unknown."
+                  + advice(key)));
+      return;
+    }
+    leads.addLast(new CandidateAddress(name, address, key));
+  }
+
+  private List<DiscoveredServer> servers() {
+    return inOrder.stream()
+        .map(server ->
+            new DiscoveredServer(
+                server.name(),
+                server.address(),
+                replicationAddress(server),
+                !server.facts().inRecovery()))
+        .toList();
+  }
+
+  /** Known only for the primary, from its standbys' WAL receivers. */
+  private @Nullable HostPort replicationAddress(Known server) {
+    if (server.facts().inRecovery()) {
+      return null;
+    }
+    List<String> standbys =
+        server.facts().standbys().stream().map(Standby::applicationName).toList();
+    return inOrder.stream()
+        .filter(other -> standbys.contains(other.name()))
+        .map(other -> other.facts().sender())
+        .filter(sender -> sender != null && canBeDeclared(sender))
+        .findFirst()
+        .orElse(null);
+  }
+}

@@ -1,0 +1,57 @@
+package org.failoverdashboard.regions.domain;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.jspecify.annotations.Nullable;
+
+/** Collects all validation errors of a document, so that they are reported together. */
+final class ViolationCollector {
+  private final List<Violation> violations = new ArrayList<>();
+  private final String root;
+  private @Nullable Violation conflict;
+
+  /**
+   * @param root the path prefix to remove when only part of a document was submitted
+   */
+  ViolationCollector(String root) {
+    this.root = root;
+  }
+
+  void add(String field, String reason) {
+    String sent = field.startsWith(root) ? field.substring(root.length()) : field;
+    violations.add(new Violation(sent, reason));
+  }
+
+  /** Records a conflict with the stored inventory. */
+  void conflict(String field, String reason) {
+    conflict = new Violation(field, reason);
+  }
+
+  /**
+   * @throws InvalidInputException if there are violations; includes any conflict
+   */
+  void throwIfWrong() {
+    if (violations.isEmpty()) {
+      return;
+    }
+    List<Violation> all = new ArrayList<>(violations);
+    if (conflict != null) {
+      all.addFirst(conflict);
+    }
+    throw new InvalidInputException(all);
+  }
+
+  /**
+   * @throws InvalidInputException if there are violations
+   * @throws InventoryConflictException if there is only a conflict
+   */
+  void throwIfAny() {
+    throwIfWrong();
+    if (conflict != null) {
+      throw new InventoryConflictException(conflict.field(), conflict.reason());
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package org.failoverdashboard.regions.internal.secrets;
+
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.SecretCipher;
+
+/**
+ * Encrypts with the configured secret key and, during a rotation, also decrypts with the previous
+ * one. A missing key causes an error only when the cipher is used.
+ */
+public final class RotatingSecretCipher implements SecretCipher {
+  private final Optional<AesGcmCipher> box;
+  private final Optional<AesGcmCipher> other;
+
+  /**
+   * @param key the configured secret key, if any
+   * @param previous a key that is used only for decryption, if any
+   * @throws MissingSecretException if a key is invalid
+   */
+  public RotatingSecretCipher(Optional<String> key, Optional<String> previous, SecureRandom random) {
+    box = key.filter(text -> !text.isBlank()).map(text -> AesGcmCipher.of(text, random));
+    other =
+        previous
+            .filter(text -> !text.isBlank())
+            .map(text -> AesGcmCipher.of(text, SecretKeyRotation.PREVIOUS, random));
+  }
+
+  @Override
+  public byte[] encrypt(UUID context, String secret) {
+    return box().encrypt(context, secret);
+  }
+
+  @Override
+  public String decrypt(UUID context, byte[] sealed) {
+    try {
+      return box().decrypt(context, sealed);
+    } catch (MissingSecretException withThisOne) {
+      if (other.isEmpty()) {
+        throw withThisOne;
+      }
+      return other.get().decrypt(context, sealed);
+    }
+  }
+
+  private AesGcmCipher box() {
+    return box.orElseThrow(() ->
+        new MissingSecretException(
+            "FAILOVER_SECRET_KEY is not set; generate a key with: openssl rand -base64 32"));
+  }
+}

@@ -1,0 +1,80 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.regions.domain.ServerFacts;
+import org.failoverdashboard.regions.domain.ServerFacts.Standby;
+import org.jspecify.annotations.Nullable;
+
+/** Queries a server's replication role and connections (PostgreSQL manual, 27.2). */
+final class DiscoveryQueries {
+  private static final String SELF =
+      """
+      select pg_is_in_recovery(),
+             (select system_identifier::text from pg_control_system()),
+             pg_postmaster_start_time()::text,
+             current_setting('cluster_name'),
+             (select setting from pg_settings where name = 'primary_conninfo'),
+             r.sender_host, r.sender_port
+        from (values (1)) as one
+        left join pg_stat_wal_receiver r on r.status = 'streaming'
+      """;
+
+  /**
+   * Excludes logical subscribers and tools such as {@code pg_receivewal} that do not replay WAL
+   * (PostgreSQL manual, 27.2.4 "pg_stat_replication").
+   */
+  private static final String STANDBYS =
+      """
+      select application_name, host(client_addr)
+        from pg_stat_replication
+       where state in ('streaming', 'catchup') and (write_lsn is null or replay_lsn is not null)
+         and not exists (
+           select from pg_replication_slots where active_pid = pid and slot_type = 'logical')
+       order by application_name, client_addr
+      """;
+
+  private DiscoveryQueries() {}
+
+  static ServerFacts facts(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(SELF)) {
+      row.next();
+      return new ServerFacts(
+          row.getBoolean(1),
+          row.getString(2),
+          row.getString(3),
+          row.getString(4),
+          applicationName(row.getString(5)),
+          sender(row.getString(6), row.getInt(7)),
+          standbys(connection));
+    }
+  }
+
+  private static List<Standby> standbys(Connection connection) throws SQLException {
+    return Sql.list(connection, STANDBYS, row -> new Standby(row.getString(1), row.getString(2)));
+  }
+
+  private static @Nullable HostPort sender(@Nullable String host, int port) {
+    if (host == null || host.isEmpty() || host.startsWith("/") || port < 1) {
+      return null;
+    }
+    return new HostPort(host, port);
+  }
+
+  static @Nullable String applicationName(@Nullable String connectionString) {
+    try {
+      return connectionString == null
+          ? null
+          : ConnectionString.parse(connectionString).value("application_name").orElse(null);
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
+import org.failoverdashboard.regions.api.network.CidrRange;
+
+/**
+ * Restricts the addresses that nodes may have, to prevent server-side request forgery.
+ *
+ * <p>{@link ForbiddenAddresses} are always rejected. If an allowlist is configured, all unlisted
+ * hosts are rejected too.
+ */
+@Dependent
+final class NodeAddressAllowlist {
+  private final List<String> names;
+  private final List<CidrRange> networks;
+
+  @Inject
+  NodeAddressAllowlist(@ConfigProperty(name = "failover.nodes.allowed") Optional<List<String>> allowed) {
+    this(allowed.orElse(List.of()));
+  }
+
+  /**
+   * @param allowed CIDR ranges, host names and wildcards such as {@code *.example.com}; empty
+   *     allows all
+   * @throws IllegalArgumentException if an entry is invalid
+   */
+  NodeAddressAllowlist(List<String> allowed) {
+    List<String> given = allowed.stream().map(String::strip).filter(s -> !s.isEmpty()).toList();
+    this.networks = given.stream().filter(s -> s.contains("/")).map(CidrRange::parse).toList();
+    this.names =
+        given.stream()
+            .filter(s -> !s.contains("/"))
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .toList();
+  }
+
+  /** Returns why a host is rejected, if it is. An unresolvable host is checked by name only. */
+  Optional<String> refusal(String host) {
+    InetAddress[] addresses;
+    try {
+      addresses = InetAddress.getAllByName(host);
+    } catch (UnknownHostException unresolved) {
+      return unlisted(host, false);
+    }
+    return ForbiddenAddresses.refusal(host, addresses)
+        .or(() -> unlisted(host, Stream.of(addresses).allMatch(this::inNetwork)));
+  }
+
+  private Optional<String> unlisted(String host, boolean inNetworks) {
+    boolean everything = names.isEmpty() && networks.isEmpty();
+    return everything || inNetworks || named(host)
+        ? Optional.empty()
+        : Optional.of(
+            host + ": not allowed by FAILOVER_NODES_ALLOWED; ask your administrator to add it");
+  }
+
+  private boolean named(String host) {
+    String lower = host.toLowerCase(Locale.ROOT);
+    return names.stream()
+        .anyMatch(
+            name -> name.startsWith("*.") ? lower.endsWith(name.substring(1)) : lower.equals(name));
+  }
+
+  private boolean inNetwork(InetAddress address) {
+    return networks.stream().anyMatch(cidrRange -> cidrRange.contains(address));
+  }
+}

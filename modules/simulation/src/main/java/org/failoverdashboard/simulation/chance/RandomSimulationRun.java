@@ -1,0 +1,201 @@
+package org.failoverdashboard.simulation.chance;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.failoverdashboard.simulation.chance.Fault.About;
+import org.failoverdashboard.simulation.observer.DisabledSafeguard;
+import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.FinalState;
+import org.failoverdashboard.simulation.world.SimulationStats;
+import org.failoverdashboard.simulation.world.SimulationRun;
+import org.failoverdashboard.simulation.world.SimulationRunSpec;
+
+/**
+ * A simulation run whose configuration, faults and delays derive from a seed. After the faults are
+ * cleared, the clusters must reach a stable state.
+ */
+public final class RandomSimulationRun {
+  private static final Duration QUIET = Duration.ofSeconds(4);
+  private static final Duration TROUBLED = Duration.ofSeconds(24);
+  private static final Duration STEP = Duration.ofSeconds(2);
+  private static final int STEPS = 75;
+
+  private final long seed;
+  private final DisabledSafeguard disabledSafeguard;
+  private final SplittableRandom random;
+  private final List<Runnable> mending = new ArrayList<>();
+
+  private RandomSimulationRun(long seed, DisabledSafeguard disabledSafeguard) {
+    this.seed = seed;
+    this.disabledSafeguard = disabledSafeguard;
+    this.random = new SplittableRandom(seed ^ 0x5eed);
+  }
+
+  /**
+   * @throws FailedWorld when an invariant was broken
+   */
+  public static SimulationStats run(long seed) {
+    return run(seed, DisabledSafeguard.NONE);
+  }
+
+  /** Runs the world of that seed with a guard of the program missing. */
+  public static SimulationStats run(long seed, DisabledSafeguard disabledSafeguard) {
+    return new RandomSimulationRun(seed, disabledSafeguard).run();
+  }
+
+  /** The trace of the same world, whether or not it failed. */
+  public static String trace(long seed) {
+    try {
+      return new RandomSimulationRun(seed, DisabledSafeguard.NONE).traced();
+    } catch (FailedWorld failed) {
+      return String.valueOf(failed.getMessage());
+    }
+  }
+
+  private SimulationStats run() {
+    SimulationRunSpec spec = RandomSpec.draw(seed, random);
+    try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
+      live(simulationRun, spec);
+      simulationRun.tally().world(simulationRun.scheduler().done(), simulationRun);
+      return simulationRun.tally();
+    }
+  }
+
+  private String traced() {
+    SimulationRunSpec spec = RandomSpec.draw(seed, random);
+    try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
+      live(simulationRun, spec);
+      return simulationRun.trace().toString();
+    }
+  }
+
+  private void live(SimulationRun simulationRun, SimulationRunSpec spec) {
+    try {
+      plan(simulationRun, spec);
+      simulationRun.run(QUIET.plus(TROUBLED));
+      mend(simulationRun);
+      FinalState ending = settle(simulationRun);
+      simulationRun.tally().ending(ending.name());
+    } catch (RuntimeException broken) {
+      throw new FailedWorld(seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), broken);
+    }
+  }
+
+  private void plan(SimulationRun simulationRun, SimulationRunSpec spec) {
+    Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.observers());
+    if (random.nextInt(3) == 0) {
+      ClusterSpec cluster = draw.cluster(random);
+      boolean local = random.nextBoolean();
+      String server = cluster.names().getFirst();
+      simulationRun.stubbornClient(local ? server : "stubborn client", server);
+    }
+    order(simulationRun, draw);
+    int faults = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 7);
+    for (int i = 0; i < faults; i++) {
+      Fault fault = i == 0 && random.nextInt(3) > 0 ? grave() : any();
+      About about = About.draw(draw, random);
+      Duration at = QUIET.plusMillis(clustered());
+      simulationRun.scheduler().after(at, () -> begin(simulationRun, fault, about));
+    }
+  }
+
+  /** In one world of three somebody orders something, whatever else happens. */
+  private void order(SimulationRun simulationRun, Fault.Draw draw) {
+    SplittableRandom orders = new SplittableRandom(seed ^ 0x0de5);
+    if (orders.nextInt(3) > 0) {
+      return;
+    }
+    for (int i = orders.nextInt(1, 4); i > 0; i--) {
+      ClusterSpec cluster = draw.cluster(orders);
+      List<String> names = cluster.names();
+      String target = orders.nextBoolean() ? null : names.get(orders.nextInt(names.size()));
+      boolean switchover = orders.nextInt(4) > 0;
+      Duration at = QUIET.plusMillis(orders.nextInt(8_000));
+      simulationRun
+          .scheduler()
+          .after(
+              at,
+              () -> {
+                if (switchover) {
+                  simulationRun.switchOver(cluster, target);
+                } else {
+                  simulationRun.failOver(cluster, target, Set.of());
+                }
+              });
+    }
+  }
+
+  private Fault any() {
+    return Fault.values()[random.nextInt(Fault.values().length)];
+  }
+
+  /** What usually costs a cluster its primary. */
+  private Fault grave() {
+    List<Fault> graves =
+        List.of(
+            Fault.KILL,
+            Fault.POWER_OFF,
+            Fault.HANG,
+            Fault.ISOLATE,
+            Fault.RESTART,
+            Fault.FIREWALL_REJECT,
+            Fault.OLD_DATA);
+    return graves.get(random.nextInt(graves.size()));
+  }
+
+  /** Many faults come soon after each other: that is where it gets interesting. */
+  private int clustered() {
+    return random.nextInt(3) == 0
+        ? random.nextInt((int) TROUBLED.toMillis())
+        : random.nextInt(4_000);
+  }
+
+  private void begin(SimulationRun simulationRun, Fault fault, About about) {
+    Runnable end = fault.begin(simulationRun, about);
+    boolean[] ended = {false};
+    Runnable once =
+        () -> {
+          if (!ended[0]) {
+            ended[0] = true;
+            simulationRun.trace().add("MENDED", fault.name());
+            end.run();
+          }
+        };
+    mending.add(once);
+    simulationRun.scheduler().after(about.lasts(), once);
+  }
+
+  private void mend(SimulationRun simulationRun) {
+    mending.forEach(Runnable::run);
+    simulationRun.network().healAll();
+    simulationRun.machines().forEach(instanceHost -> instanceHost.start());
+  }
+
+  private FinalState settle(SimulationRun simulationRun) {
+    FinalState ending = FinalState.UNSETTLED;
+    for (int step = 0; step < STEPS && ending == FinalState.UNSETTLED; step++) {
+      simulationRun.run(STEP);
+      ending = FinalState.of(simulationRun);
+    }
+    if (ending == FinalState.UNSETTLED) {
+      ending = FinalState.afterLong(simulationRun);
+    }
+    simulationRun.complete();
+    return ending;
+  }
+
+  /** A world in which an invariant was broken; its message says how to see it again. */
+  public static final class FailedWorld extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    FailedWorld(long seed, String trace, Throwable cause) {
+      super(
+          "%s%n%nTo reproduce the run with seed %d: -Dsimulation.seed=%d%n%s"
+              .formatted(cause.getMessage(), seed, seed, trace),
+          cause);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package org.failoverdashboard.simulation.observer;
+
+import java.time.Duration;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.monitoring.domain.NodeException;
+import org.failoverdashboard.monitoring.domain.WriteProbe;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
+import org.failoverdashboard.simulation.postgres.ServerSession;
+import org.jspecify.annotations.Nullable;
+
+/** Runs write probes on a simulated primary over a persistent connection. */
+final class SimulatedWriteProbe implements WriteProbe.Connection {
+  private static final Duration ANSWER = Duration.ofSeconds(1);
+
+  private final SimulatedProcess process;
+  private final Connections connections;
+  private final String what;
+  private @Nullable ServerSession session;
+  private @Nullable Node connectedTo;
+
+  SimulatedWriteProbe(SimulatedProcess process, Connections connections) {
+    this.process = process;
+    this.connections = connections;
+    this.what = "write probe of " + process.name();
+  }
+
+  @Override
+  public WriteProbe.Write write(Node primary) throws NodeException, InterruptedException {
+    return new Write(primary, connected(primary).commit(what));
+  }
+
+  @Override
+  public WriteCheck.Result checkDiskSpace(Node primary, Duration patience)
+      throws NodeException, InterruptedException {
+    return connected(primary).call(patience, SimulatedServer::full)
+        ? new WriteCheck.Refused("53100", "No space left on device")
+        : new WriteCheck.Accepted(Duration.ZERO);
+  }
+
+  private ServerSession connected(Node primary) throws NodeException, InterruptedException {
+    ServerSession open = session;
+    if (open == null || !open.open() || !primary.equals(connectedTo)) {
+      drop();
+      open = connections.open(primary);
+      session = open;
+      connectedTo = primary;
+    }
+    return open;
+  }
+
+  @Override
+  public void drop() {
+    if (session != null) {
+      session.close();
+      session = null;
+    }
+  }
+
+  private final class Write implements WriteProbe.Write {
+    private final long begunNanos = process.time().nanoTime();
+    private final Node primary;
+    private final ServerSession.Commit commit;
+    private boolean cancelled;
+    private @Nullable NodeException failure;
+
+    Write(Node primary, ServerSession.Commit commit) {
+      this.primary = primary;
+      this.commit = commit;
+    }
+
+    @Override
+    public boolean endedWithin(Duration patience) throws InterruptedException {
+      try {
+        return commit.await(patience);
+      } catch (NodeException failed) {
+        failure = failed;
+        return true;
+      }
+    }
+
+    @Override
+    public String waitsFor() throws NodeException, InterruptedException {
+      return connections.with(
+          primary, ANSWER, asking -> asking.call(ANSWER, server -> server.waitsFor(what)));
+    }
+
+    @Override
+    public void cancel() throws NodeException, InterruptedException {
+      cancelled = true;
+      ServerSession other = connections.open(primary);
+      other.call(ANSWER, server -> server.cancelWait(what));
+      other.close();
+    }
+
+    @Override
+    public WriteCheck.Result result() throws NodeException {
+      NodeException failed = failure;
+      if (failed == null) {
+        return new WriteCheck.Accepted(Duration.ofNanos(process.time().nanoTime() - begunNanos));
+      }
+      if (failed.kind() != FailureKind.ERROR) {
+        throw failed;
+      }
+      return cancelled
+          ? new WriteCheck.Unconfirmed()
+          : new WriteCheck.Refused("25006", failed.detail());
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package org.failoverdashboard.simulation.world;
+
+import java.time.Duration;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
+
+/** The actual state of a simulated cluster, regardless of what instances observe. */
+final class ActualClusterState implements ClusterInvariantChecker.Ground {
+  /** Longer than any observation or lease may be old when it is acted on. */
+  private static final Duration LONG = Duration.ofSeconds(8);
+
+  private final SimulationRun simulationRun;
+  private final ClusterSpec spec;
+
+  ActualClusterState(SimulationRun simulationRun, ClusterSpec spec) {
+    this.simulationRun = simulationRun;
+    this.spec = spec;
+  }
+
+  @Override
+  public long now() {
+    return simulationRun.scheduler().now();
+  }
+
+  @Override
+  public Cluster recorded() {
+    return simulationRun.recorded(spec);
+  }
+
+  @Override
+  public boolean intended(FailoverStep step, NodeId node) {
+    return simulationRun.statements().intended(simulationRun.tables(), spec.cluster().id(), step, node);
+  }
+
+  @Override
+  public int running() {
+    return simulationRun.statements().runningOf(simulationRun.tables(), spec.cluster().id());
+  }
+
+  @Override
+  public boolean replacing(NodeId primary) {
+    return simulationRun.statements().replacing(simulationRun.tables(), primary);
+  }
+
+  @Override
+  public SimulatedServer server(String name) {
+    return simulationRun.server(name);
+  }
+
+  @Override
+  public String witnessAgainst(SimulatedServer primary, String observer) {
+    String host = observer.substring(0, observer.indexOf('#'));
+    boolean wellForLong = worksForLong(primary) && primary.takesWrites() && !primary.wedged();
+    return !wellForLong
+        ? ""
+        : spec.names().stream()
+            .map(simulationRun::server)
+            .filter(standby -> standby != primary && standby.standby() && worksForLong(standby))
+            .filter(standby -> standby.receiver().streamsFrom(primary))
+            .filter(standby -> standby.receiver().streamsSince() <= now() - LONG.toNanos())
+            .map(SimulatedServer::name)
+            .filter(name -> simulationRun.network().openFor(LONG, name, primary.name()))
+            .filter(name -> simulationRun.network().openFor(LONG, name, host))
+            .findFirst()
+            .orElse("");
+  }
+
+  private boolean worksForLong(SimulatedServer server) {
+    return server.works() && !server.rejecting() && server.worksSince() <= now() - LONG.toNanos();
+  }
+}

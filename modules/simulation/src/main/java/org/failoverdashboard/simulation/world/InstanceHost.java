@@ -1,0 +1,76 @@
+package org.failoverdashboard.simulation.world;
+
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
+import org.failoverdashboard.simulation.kernel.Scheduler;
+import org.failoverdashboard.simulation.observer.SimulatedInstance;
+import org.failoverdashboard.simulation.observer.InstanceEnvironment;
+import org.jspecify.annotations.Nullable;
+
+/** The host of a simulated instance, on which it can crash and restart. */
+public final class InstanceHost {
+  private final String host;
+  private final Scheduler scheduler;
+  private final Supplier<InstanceEnvironment> surroundings;
+  private final BiConsumer<String, Throwable> broken;
+  private @Nullable SimulatedInstance simulatedInstance;
+  private int runs;
+
+  InstanceHost(
+      String host,
+      Scheduler scheduler,
+      Supplier<InstanceEnvironment> surroundings,
+      BiConsumer<String, Throwable> broken) {
+    this.host = host;
+    this.scheduler = scheduler;
+    this.surroundings = surroundings;
+    this.broken = broken;
+  }
+
+  public String host() {
+    return host;
+  }
+
+  /** The run of the program there; the last one when it has crashed. */
+  public SimulatedInstance observer() {
+    SimulatedInstance now = simulatedInstance;
+    if (now == null) {
+      throw new IllegalStateException(host + " was never started");
+    }
+    return now;
+  }
+
+  public SimulatedProcess process() {
+    return observer().process();
+  }
+
+  public boolean running() {
+    return simulatedInstance != null && !process().dead();
+  }
+
+  public boolean leading() {
+    return running() && observer().leading();
+  }
+
+  public void start() {
+    if (running()) {
+      return;
+    }
+    SimulatedProcess process = new SimulatedProcess(host, scheduler, broken);
+    simulatedInstance = new SimulatedInstance(process, ++runs, surroundings.get());
+    simulatedInstance.start();
+  }
+
+  public void crash() {
+    if (running()) {
+      process().kill();
+    }
+  }
+
+  void close() {
+    if (simulatedInstance != null) {
+      process().close();
+    }
+  }
+}

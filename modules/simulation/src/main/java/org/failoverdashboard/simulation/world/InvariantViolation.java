@@ -1,0 +1,18 @@
+package org.failoverdashboard.simulation.world;
+
+/** Signals that a simulation run violated an invariant. */
+public final class InvariantViolation extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final String invariant;
+
+  InvariantViolation(String invariant, String what) {
+    super(invariant + ": " + what);
+    this.invariant = invariant;
+  }
+
+  /** Its name. */
+  public String invariant() {
+    return invariant;
+  }
+}

@@ -1,0 +1,89 @@
+package org.failoverdashboard.web.access;
+
+import jakarta.el.MethodExpression;
+import jakarta.enterprise.inject.spi.CDI;
+import jakarta.faces.component.ActionSource;
+import jakarta.faces.context.ExternalContext;
+import jakarta.faces.context.FacesContext;
+import jakarta.faces.event.ActionEvent;
+import jakarta.faces.event.ActionListener;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.web.access.Authorizer.AccessDecision;
+import org.failoverdashboard.web.problem.ProblemWriter;
+import org.failoverdashboard.web.security.RequestIdentity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes each Faces form action by the name of the method that it would call. Faces
+ * instantiates this class, so it looks up its CDI beans itself.
+ */
+public class FormActionAuthorizer implements ActionListener {
+  /** The only action allowed before sign-in. */
+  private static final String OPEN = "signInPage.enter";
+
+  private final ActionListener wrapped;
+
+  public FormActionAuthorizer(ActionListener wrapped) {
+    this.wrapped = wrapped;
+  }
+
+  @Override
+  public void processAction(ActionEvent event) {
+    String action = action(event);
+    if (action.equals(OPEN) || allowed(action)) {
+      wrapped.processAction(event);
+      return;
+    }
+    FacesContext faces = FacesContext.getCurrentInstance();
+    ExternalContext context = faces.getExternalContext();
+    try {
+      CDI.current()
+          .select(ProblemWriter.class)
+          .get()
+          .write(
+              AccessDeniedResponses.forbidden(
+                  CDI.current()
+                      .select(PermissionHolders.class)
+                      .get()
+                      .advice(PermissionTable.action(action), subject())),
+              (HttpServletRequest) context.getRequest(),
+              (HttpServletResponse) context.getResponse());
+    } catch (IOException gone) {
+      throw new UncheckedIOException(gone);
+    }
+    faces.responseComplete();
+  }
+
+  private static boolean allowed(String action) {
+    ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
+    Optional<Identity> who = RequestIdentity.in((HttpServletRequest) context.getRequest());
+    return who.isPresent()
+        && CDI.current()
+                .select(Authorizer.class)
+                .get()
+                .check(who.get(), PermissionTable.action(action), action, subject())
+            == AccessDecision.ALLOWED;
+  }
+
+  /** Returns the subject of the form's page, such as a cluster name, or null. */
+  private static @Nullable String subject() {
+    ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
+    Object subject = ((HttpServletRequest) context.getRequest()).getAttribute("subject");
+    return subject == null ? null : subject.toString();
+  }
+
+  /** {@code nodePage.save}; empty where nothing would be called. */
+  private static String action(ActionEvent event) {
+    if (event.getComponent() instanceof ActionSource source) {
+      MethodExpression expression = source.getActionExpression();
+      String text = expression == null ? "" : expression.getExpressionString();
+      return text.startsWith("#{") ? text.substring(2, text.length() - 1) : text;
+    }
+    return "";
+  }
+}

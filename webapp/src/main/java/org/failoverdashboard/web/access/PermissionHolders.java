@@ -1,0 +1,230 @@
+package org.failoverdashboard.web.access;
+
+import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+import org.failoverdashboard.access.api.ApiKey;
+import org.failoverdashboard.access.api.ApiKeyService;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.GroupRoleMapping;
+import org.failoverdashboard.access.api.GroupRoleMapping.BadRoleMapException;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.text.NameSuggestions;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the users, API keys and identity provider groups that hold a permission. */
+@ApplicationScoped
+public class PermissionHolders implements SwitchoverPermission {
+  /** The response header that warns of grants on unknown clusters, which may be added later. */
+  static final String WARNING = "Failover-Warning";
+
+  private static final System.Logger LOG = System.getLogger(PermissionHolders.class.getName());
+  private static final int AFTER_THE_INVENTORY = 10_000;
+
+  /** The settings that map OIDC and LDAP groups to roles. */
+  private static final List<String> MAPPINGS =
+      List.of("FAILOVER_OIDC_ROLES", "FAILOVER_LDAP_ROLES");
+
+  private static final int MOST_NAMED = 3;
+
+  /** The maximum edit distance for suggesting a cluster name. */
+  private static final int FEW = 3;
+
+  /** Roles from least to most powerful. */
+  private static final List<Role> BY_POWER =
+      List.of(Role.VIEWER, Role.AUDITOR, Role.OPERATOR, Role.ADMIN);
+
+  @Inject private UserService userService;
+  @Inject private ApiKeyService keys;
+  @Inject private Inventory inventory;
+  @Inject private Config config;
+  @Inject private Time time;
+
+  /**
+   * A user, key or group with its grants.
+   *
+   * @param kind {@code person}, {@code key} or {@code group}
+   */
+  public record Holder(String kind, String name, List<String> grants) {
+    boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
+      List<RoleGrant> held = grants.stream().flatMap(each -> RoleGrant.parse(each).stream()).toList();
+      return Identity.person(name, held, false, 0).holdsAny(roles, cluster);
+    }
+  }
+
+  /** A category of permissions. */
+  public enum PermissionCategory {
+    SEE,
+    ACT,
+    CHANGE,
+    AUDIT;
+
+    private Set<Role> roles() {
+      return switch (this) {
+        case SEE -> PermissionTable.SEE;
+        case ACT -> PermissionTable.ACT;
+        case CHANGE -> Set.of(Role.ADMIN);
+        case AUDIT -> PermissionTable.AUDIT;
+      };
+    }
+  }
+
+  /**
+   * @param cluster null for the whole installation
+   */
+  public List<Holder> find(PermissionCategory permissionCategory, @Nullable String cluster) {
+    return Stream.concat(named(userService.all(), keys.all()), groups())
+        .filter(holder -> holder.holdsAny(permissionCategory.roles(), cluster))
+        .toList();
+  }
+
+  private static Stream<Holder> named(List<User> people, List<ApiKey> keys) {
+    return Stream.concat(
+        people.stream()
+            .filter(user -> !user.disabled())
+            .map(user -> new Holder("person", user.name(), user.grants())),
+        keys.stream().map(key -> new Holder("key", key.name(), key.grants())));
+  }
+
+  /** Answered from memory. */
+  @Override
+  public boolean maySwitchOver(Actor who, String cluster) {
+    return mayAct(who, cluster, userService.all(), keys.all(), time.now());
+  }
+
+  /** Returns false for deleted or disabled users and for expired keys. */
+  static boolean mayAct(
+      Actor who, String cluster, List<User> people, List<ApiKey> keys, Instant now) {
+    return named(people, keys.stream().filter(key -> now.isBefore(key.expiresAt())).toList())
+        .filter(holder -> holder.kind().equals(who.kind()) && holder.name().equals(who.name()))
+        .anyMatch(holder -> holder.holdsAny(PermissionTable.ACT, cluster));
+  }
+
+  private Stream<Holder> groups() {
+    return MAPPINGS.stream().flatMap(this::groupsOf);
+  }
+
+  private Stream<Holder> groupsOf(String variable) {
+    return config.getOptionalValue(variable, String.class).stream().flatMap(PermissionHolders::groups);
+  }
+
+  void logUnknownClusters(@Observes @Priority(AFTER_THE_INVENTORY) ControlDatabaseReady ready) {
+    groupsWithoutClusters().forEach(each -> LOG.log(System.Logger.Level.WARNING, each));
+  }
+
+  /** Returns a warning for each group with a grant on an unknown, possibly misspelled cluster. */
+  public List<String> groupsWithoutClusters() {
+    return MAPPINGS.stream()
+        .flatMap(variable ->
+            groupsOf(variable)
+                .filter(group -> !unknownClusterWarning(group.grants()).isEmpty())
+                .map(group ->
+                    "%s, group %s: %s".formatted(variable, group.name(), unknownClusterWarning(group.grants()))))
+        .toList();
+  }
+
+  private static Stream<Holder> groups(String written) {
+    try {
+      return GroupRoleMapping.parse(written).byGroup().entrySet().stream()
+          .map(group ->
+              new Holder(
+                  "group", group.getKey(), group.getValue().stream().map(RoleGrant::format).toList()))
+          .sorted(Comparator.comparing(Holder::name));
+    } catch (BadRoleMapException toldAtTheStart) {
+      return Stream.of();
+    }
+  }
+
+  /** Returns a sentence that says which role to request, and from whom. */
+  String advice(Optional<AccessRule> operation, @Nullable String cluster) {
+    String role =
+        BY_POWER.stream()
+            .filter(each -> operation.filter(row -> row.may().contains(each)).isPresent())
+            .findFirst()
+            .map(each -> "for the role " + new RoleGrant(each, ofCluster(operation, cluster)).format())
+            .orElse("");
+    return "Ask %s %s".formatted(administratorNames(), role).strip() + ".";
+  }
+
+  /**
+   * Names a few administrators. The configured administrator is a shared account and comes last.
+   */
+  public String administratorNames() {
+    List<String> admins =
+        userService.all().stream()
+            .filter(user -> !user.disabled())
+            .filter(user ->
+                new Holder("person", user.name(), user.grants())
+                    .holdsAny(Set.of(Role.ADMIN), null))
+            .sorted(Comparator.comparing(User::configured))
+            .map(User::name)
+            .limit(MOST_NAMED)
+            .toList();
+    return admins.isEmpty() ? "an administrator" : String.join(" or ", admins);
+  }
+
+  /**
+   * Lists the groups that have a role: {@code dba (admin), on-call (operator)}.
+   *
+   * @param variable the setting that holds the mapping
+   */
+  public String groupsWithRoles(String variable) {
+    return groupsOf(variable)
+        .map(group -> group.name() + " (" + String.join(", ", group.grants()) + ")")
+        .collect(Collectors.joining(", "));
+  }
+
+  private static @Nullable String ofCluster(
+      Optional<AccessRule> operation, @Nullable String cluster) {
+    return operation.filter(row -> row.reach() == AccessRule.RoleScope.CLUSTER).isPresent()
+        ? cluster
+        : null;
+  }
+
+  /** Returns a warning about grants on unknown clusters, or an empty string. */
+  public String unknownClusterWarning(@Nullable List<@Nullable String> grants) {
+    List<String> sentences = new ArrayList<>();
+    for (String text : grants == null ? List.<String>of() : grants) {
+      Optional.ofNullable(text)
+          .flatMap(RoleGrant::parse)
+          .map(RoleGrant::cluster)
+          .filter(name -> inventory.cluster(name).isEmpty())
+          .ifPresent(name -> sentences.add(unknownClusterWarning(name)));
+    }
+    return sentences.stream().distinct().collect(Collectors.joining(" "));
+  }
+
+  /** Returns the result of {@link #unknownClusterWarning} as a header value, or null if it is empty. */
+  @Nullable String warning(@Nullable List<@Nullable String> grants) {
+    String sentences = unknownClusterWarning(grants);
+    return sentences.isEmpty() ? null : sentences;
+  }
+
+  private String unknownClusterWarning(String name) {
+    String meant =
+        NameSuggestions.nearest(name, inventory.clusters().stream().map(Cluster::name))
+            .filter(known -> NameSuggestions.distance(name, known) <= FEW)
+            .map(known -> " Did you mean " + known + "?")
+            .orElse("");
+    return "There is no cluster called " + name + "." + meant;
+  }
+}

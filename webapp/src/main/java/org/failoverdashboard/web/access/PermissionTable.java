@@ -1,0 +1,410 @@
+package org.failoverdashboard.web.access;
+
+import static org.failoverdashboard.access.api.Role.ADMIN;
+import static org.failoverdashboard.access.api.Role.AUDITOR;
+import static org.failoverdashboard.access.api.Role.OPERATOR;
+import static org.failoverdashboard.access.api.Role.VIEWER;
+import static org.failoverdashboard.web.access.AccessRule.EntryPointType.ACTION;
+import static org.failoverdashboard.web.access.AccessRule.EntryPointType.PAGE;
+import static org.failoverdashboard.web.access.AccessRule.EntryPointType.REST;
+import static org.failoverdashboard.web.access.AccessRule.EntryPointType.WEBSOCKET;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.web.access.AccessRule.RoleScope;
+import org.failoverdashboard.web.access.AccessRule.EntryPointType;
+
+/**
+ * The permission table: the roles that may use each REST operation, page, form action and
+ * WebSocket. Anything without a row is denied. Tests find missing rows and generate the table in
+ * docs/access.md.
+ */
+public final class PermissionTable {
+  static final Set<Role> SEE = Set.of(VIEWER, OPERATOR, ADMIN, AUDITOR);
+  static final Set<Role> ACT = Set.of(OPERATOR, ADMIN);
+  private static final Set<Role> CHANGE = Set.of(ADMIN);
+  static final Set<Role> AUDIT = Set.of(ADMIN, AUDITOR);
+
+  private static final Pattern PARAMETER = Pattern.compile("\\{[^}]*}");
+  private static final String CLUSTER = "/clusters/{}";
+  private static final String ANYTHING_BELOW = "/**";
+
+  /**
+   * Operations that declare a server. They decide where Failover Dashboard connects and which
+   * secrets it sends there, so a role on one cluster is not enough.
+   */
+  private static final Set<String> OF_SERVERS =
+      Set.of("PUT /clusters/{}", "POST /clusters/{}/nodes", "PUT /clusters/{}/nodes/{}");
+
+  private static final Set<String> OF_CLUSTER_PAGE =
+      Set.of(
+          "inventoryClusterPage.save",
+          "inventoryClusterPage.delete",
+          "inventoryClusterPage.loseNothing",
+          "inventoryClusterPage.waitNoMore",
+          "inventoryClusterPage.togglePause",
+          "nodePage.ask",
+          "nodePage.delete");
+
+  /** Operations whose response is filtered to the clusters that the caller may see. */
+  private static final Set<String> PARTS =
+      Set.of(
+          "GET /status",
+          "GET /observers",
+          "GET /events",
+          "GET /incidents",
+          "GET /incidents/{}",
+          "GET /incidents/{}/report",
+          "GET /reliability",
+          "GET /operations",
+          "GET /operations/{}",
+          "GET /approvals",
+          "GET /appointments",
+          "GET /operations/{}/approval",
+          "POST /operations/{}/approve",
+          "POST /operations/{}/deny",
+          "GET /simulations",
+          "GET /inventory",
+          "GET /regions",
+          "GET /regions/{}",
+          "GET /regions/{}/explain",
+          "GET /clusters",
+          "GET /readiness",
+          "GET /readiness/regions",
+          "GET /alerts",
+          "POST /alerts/{}/acknowledge",
+          "GET /audit",
+          "GET /audit/export",
+          "/",
+          "/index.xhtml",
+          "/clusters",
+          "/regions",
+          "/regions/{}",
+          "/incidents",
+          "/incidents/{}",
+          "/incidents/{}/report",
+          "/readiness",
+          "/alerts",
+          "/inventory",
+          "/audit",
+          "/sd/v1/prometheus",
+          "/openapi",
+          "/openapi/**",
+          "/webjars/**");
+
+  private static final List<AccessRule> ALL = new PermissionTable().rows;
+
+  private final List<AccessRule> rows = new ArrayList<>();
+
+  private PermissionTable() {
+    rest();
+    pages();
+    actions();
+    of(WEBSOCKET, SEE, "/ws/v1/live");
+  }
+
+  private void rest() {
+    of(
+        REST,
+        SEE,
+        "GET /status",
+        "GET /observers",
+        "GET /events",
+        "GET /incidents",
+        "GET /incidents/{}",
+        "GET /incidents/{}/report",
+        "GET /reliability",
+        "GET /operations",
+        "GET /operations/{}",
+        "GET /storm-brake",
+        "GET /simulations",
+        "GET /inventory",
+        "GET /regions",
+        "GET /regions/{}",
+        "GET /regions/{}/explain",
+        "GET /moves",
+        "GET /moves/{}",
+        "GET /clusters",
+        "GET /readiness",
+        "GET /readiness/regions",
+        "GET /alerts",
+        "GET /alerting/channels",
+        "GET /alerting/routes",
+        "GET /alerting/silences",
+        "GET /alerting/hearers",
+        "GET /clusters/{}",
+        "GET /clusters/{}/status",
+        "GET /clusters/{}/samples",
+        "GET /clusters/{}/playback",
+        "POST /clusters/{}/redecide",
+        "GET /clusters/{}/profile-comparison",
+        "GET /clusters/{}/explain",
+        "GET /clusters/{}/readiness",
+        "GET /clusters/{}/policy",
+        "GET /clusters/{}/nodes",
+        "GET /clusters/{}/nodes/{}",
+        "GET /clusters/{}/nodes/{}/samples",
+        "GET /clusters/{}/marks",
+        "GET /clusters/{}/appointments/{}",
+        "GET /appointments");
+    of(
+        REST,
+        ACT,
+        "POST /clusters/{}/switchover",
+        "POST /clusters/{}/failover",
+        "POST /clusters/{}/drill",
+        "POST /clusters/{}/adopt",
+        "POST /clusters/{}/commit-alone",
+        "POST /clusters/{}/appointments",
+        "POST /clusters/{}/appointments/{}/call-off",
+        "POST /clusters/{}/take-over",
+        "POST /clusters/{}/pause",
+        "POST /clusters/{}/resume",
+        "POST /clusters/{}/nodes/{}/maintenance",
+        "GET /clusters/{}/nodes/{}/rights",
+        "POST /simulations",
+        "DELETE /simulations",
+        "DELETE /simulations/{}",
+        "POST /storm-brake/release",
+        "POST /regions/{}/evacuate",
+        "POST /regions/{}/return",
+        "POST /regions/{}/drill",
+        "POST /moves/{}/hold",
+        "POST /moves/{}/go-on",
+        "POST /moves/{}/end",
+        "POST /moves/{}/try-again",
+        "GET /approvals",
+        "GET /operations/{}/approval",
+        "POST /operations/{}/approve",
+        "POST /operations/{}/deny",
+        "POST /alerts/{}/acknowledge",
+        "POST /alerting/silences",
+        "DELETE /alerting/silences/{}",
+        "POST /incidents/{}/take",
+        "POST /incidents/{}/notes",
+        "POST /incidents/{}/follow-ups",
+        "POST /incidents/{}/follow-ups/{}/done");
+    of(
+        REST,
+        CHANGE,
+        "POST /inventory/import",
+        "POST /regions",
+        "PUT /regions/{}",
+        "DELETE /regions/{}",
+        "POST /clusters",
+        "POST /clusters/discover",
+        "GET /admission",
+        "GET /errors",
+        "PUT /clusters/{}",
+        "DELETE /clusters/{}",
+        "PUT /clusters/{}/policy",
+        "POST /clusters/{}/lose-nothing",
+        "DELETE /clusters/{}/lose-nothing",
+        "POST /clusters/{}/nodes",
+        "PUT /clusters/{}/nodes/{}",
+        "DELETE /clusters/{}/nodes/{}",
+        "PUT /alerting/channels/{}",
+        "DELETE /alerting/channels/{}",
+        "POST /alerting/channels/{}/test",
+        "PUT /alerting/routes",
+        "POST /people",
+        "PUT /people/{}",
+        "DELETE /people/{}",
+        "POST /people/{}/sign-out",
+        "POST /keys",
+        "POST /keys/{}/rotate",
+        "DELETE /keys/{}");
+    of(
+        REST,
+        AUDIT,
+        "GET /people",
+        "GET /people/{}",
+        "GET /keys",
+        "GET /audit",
+        "GET /audit/export");
+    self(
+        REST,
+        "GET /me",
+        "POST /me/password",
+        "POST /me/sign-out",
+        "GET /me/sessions",
+        "DELETE /me/sessions/{}");
+  }
+
+  private void pages() {
+    of(
+        PAGE,
+        SEE,
+        "/",
+        "/index.xhtml",
+        "/clusters",
+        "/clusters/{}",
+        "/regions",
+        "/regions/{}",
+        "/moves",
+        "/moves/{}",
+        "/incidents",
+        "/incidents/{}",
+        "/incidents/{}/report",
+        "/readiness",
+        "/alerts",
+        "/inventory",
+        "/sd/v1/prometheus",
+        "/openapi",
+        "/openapi/**",
+        "/webjars/**");
+    of(PAGE, ACT, "/simulate");
+    of(
+        PAGE,
+        CHANGE,
+        "/errors",
+        "/inventory/import",
+        "/inventory/regions/{}",
+        "/inventory/clusters/new",
+        "/inventory/clusters/discover",
+        "/inventory/clusters/{}",
+        "/inventory/clusters/{}/nodes/{}",
+        "/access/people/{}");
+    of(PAGE, AUDIT, "/access", "/access/keys", "/audit");
+    self(PAGE, "/account", "/missing.xhtml");
+  }
+
+  private void actions() {
+    of(
+        ACTION,
+        ACT,
+        "simulatePage.start",
+        "inventoryClusterPage.togglePause",
+        "nodePage.ask",
+        "reportPage.addNote",
+        "reportPage.addFollowUp",
+        "reportPage.finish");
+    of(
+        ACTION,
+        CHANGE,
+        "regionPage.save",
+        "regionPage.delete",
+        "inventoryClusterPage.save",
+        "inventoryClusterPage.delete",
+        "inventoryClusterPage.loseNothing",
+        "inventoryClusterPage.waitNoMore",
+        "inventoryClusterPage.create",
+        "nodePage.save",
+        "nodePage.delete",
+        "discoverPage.find",
+        "discoverPage.create",
+        "importPage.preview",
+        "importPage.write",
+        "personPage.save",
+        "personPage.delete",
+        "personPage.signOut",
+        "alertsPage.save",
+        "alertsPage.test",
+        "alertsPage.preview",
+        "alertsPage.addRoute",
+        "alertsPage.deleteRoute",
+        "alertsPage.delete",
+        "keysPage.create",
+        "keysPage.rotate",
+        "keysPage.revoke");
+    self(
+        ACTION,
+        "signInPage.leave",
+        "accountPage.changePassword",
+        "accountPage.endSession",
+        "accountPage.signOutEverywhere");
+  }
+
+  private void of(EntryPointType entryPointType, Set<Role> may, String... names) {
+    for (String name : names) {
+      rows.add(new AccessRule(entryPointType, name, may, reach(entryPointType, name), false));
+    }
+  }
+
+  private void self(EntryPointType entryPointType, String... names) {
+    for (String name : names) {
+      rows.add(new AccessRule(entryPointType, name, Set.of(), RoleScope.INSTALLATION, true));
+    }
+  }
+
+  /** A form action applies to the cluster of its page. */
+  private static RoleScope reach(EntryPointType entryPointType, String name) {
+    boolean ofCluster =
+        switch (entryPointType) {
+          case REST, PAGE -> name.contains(CLUSTER) && !OF_SERVERS.contains(name);
+          case ACTION -> OF_CLUSTER_PAGE.contains(name);
+          case WEBSOCKET -> false;
+        };
+    if (ofCluster) {
+      return RoleScope.CLUSTER;
+    }
+    return entryPointType == WEBSOCKET || PARTS.contains(name) ? RoleScope.PART : RoleScope.INSTALLATION;
+  }
+
+  public static List<AccessRule> all() {
+    return List.copyOf(ALL);
+  }
+
+  /**
+   * @param template its path below {@code /api/v1}, as JAX-RS knows it: {@code /regions/{code}}
+   */
+  public static Optional<AccessRule> rest(String method, String template) {
+    return named(REST, method + " " + PARAMETER.matcher(template).replaceAll("{}"));
+  }
+
+  /**
+   * @param expression the method expression without delimiters: {@code nodePage.save}
+   */
+  public static Optional<AccessRule> action(String expression) {
+    return named(ACTION, expression);
+  }
+
+  public static Optional<AccessRule> webSocket(String path) {
+    return named(WEBSOCKET, path);
+  }
+
+  /** Returns the rule for a page path. An exact match takes precedence over a template. */
+  public static Optional<AccessRule> page(String path) {
+    Optional<AccessRule> exact = named(PAGE, path);
+    return exact.isPresent()
+        ? exact
+        : ALL.stream().filter(row -> row.way() == PAGE && matches(row.name(), path)).findFirst();
+  }
+
+  /** Returns the cluster name in a page path, or empty if the page is not about one cluster. */
+  static Optional<String> cluster(AccessRule page, String path) {
+    if (page.reach() != RoleScope.CLUSTER) {
+      return Optional.empty();
+    }
+    String[] parts = path.split("/", -1);
+    int at = page.name().startsWith(CLUSTER) ? 2 : 3;
+    return Optional.of(parts[at]);
+  }
+
+  private static boolean matches(String template, String path) {
+    if (template.endsWith(ANYTHING_BELOW)) {
+      String root = template.substring(0, template.length() - 2);
+      return path.startsWith(root);
+    }
+    String[] wanted = template.split("/", -1);
+    String[] parts = path.split("/", -1);
+    if (wanted.length != parts.length) {
+      return false;
+    }
+    for (int i = 0; i < wanted.length; i++) {
+      boolean fits = wanted[i].equals("{}") ? !parts[i].isEmpty() : wanted[i].equals(parts[i]);
+      if (!fits) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Optional<AccessRule> named(EntryPointType entryPointType, String name) {
+    return ALL.stream().filter(row -> row.way() == entryPointType && row.name().equals(name)).findFirst();
+  }
+}

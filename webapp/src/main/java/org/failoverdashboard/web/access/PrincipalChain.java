@@ -1,0 +1,43 @@
+package org.failoverdashboard.web.access;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.access.api.ApiKey;
+import org.failoverdashboard.access.api.ApiKeyService;
+import org.failoverdashboard.access.api.Identity;
+
+/**
+ * Finds the principals behind a request: a user, or an API key and the chain of its creators. None
+ * of them may act as the second approver.
+ */
+@ApplicationScoped
+public class PrincipalChain {
+  @Inject private Caller caller;
+  @Inject private ApiKeyService keys;
+
+  /** Returns their names. To be safe, a user and a key with the same name are treated as one. */
+  public Set<String> names() {
+    Identity who =
+        caller
+            .identity()
+            .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
+    return who.isPerson() ? Set.of(who.name()) : behind(who.name(), keys.all());
+  }
+
+  static Set<String> behind(String key, List<ApiKey> all) {
+    Set<String> found = new HashSet<>(Set.of(key));
+    boolean more = true;
+    while (more) {
+      more =
+          found.addAll(
+              all.stream()
+                  .filter(one -> found.contains(one.name()))
+                  .map(ApiKey::createdBy)
+                  .toList());
+    }
+    return Set.copyOf(found);
+  }
+}

@@ -1,0 +1,117 @@
+package org.failoverdashboard.web.access;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserForm;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.web.rest.Page;
+import org.failoverdashboard.web.rest.PageQuery;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for managing users and their permissions. */
+@Path("people")
+@Consumes(MediaType.APPLICATION_JSON)
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Access")
+@ApplicationScoped
+public class UsersResource {
+  @Inject private UserService userService;
+  @Inject private Caller caller;
+  @Inject private PermissionHolders holders;
+  @Context private UriInfo uri;
+  @Context private HttpServletResponse response;
+
+  @GET
+  @Operation(summary = "List users by name")
+  @APIResponse(responseCode = "200", description = "A page of users, without passwords")
+  public Page<User> people(@BeanParam PageQuery page) {
+    return page.byName(userService.all(), User::name);
+  }
+
+  @POST
+  @Operation(
+      summary = "Create a user",
+      description =
+          "The password is temporary: the user must change it at the first sign-in,"
+              + " before password_ends_at. grants lists roles, optionally with a cluster"
+              + " name: viewer, operator:orders. If a cluster does not exist, the"
+              + " Failover-Warning header reports it and suggests the closest name.")
+  @APIResponse(
+      responseCode = "201",
+      description = "Created; the Location header has the user's URL")
+  public Response create(@Nullable UserForm form) {
+    userService.create(required(form), caller.actor());
+    User created = person(String.valueOf(required(form).name()));
+    return Response.created(uri.getAbsolutePathBuilder().path(created.name()).build())
+        .header(PermissionHolders.WARNING, holders.warning(created.grants()))
+        .entity(created)
+        .build();
+  }
+
+  @GET
+  @Path("{name}")
+  @Operation(summary = "Get a user")
+  @APIResponse(responseCode = "200", description = "The user")
+  public User person(@PathParam("name") String name) {
+    return userService
+        .find(name)
+        .orElseThrow(() -> new NotFoundException("There is no user called " + name + "."));
+  }
+
+  @PUT
+  @Path("{name}")
+  @Operation(
+      summary = "Update a user's permissions, password or status",
+      description = "Omitted fields are unchanged. All sessions of the user end.")
+  @APIResponse(responseCode = "200", description = "The updated user")
+  public User change(@PathParam("name") String name, @Nullable UserForm form) {
+    userService.update(name, required(form), caller.actor());
+    User changed = person(name);
+    response.setHeader(PermissionHolders.WARNING, holders.warning(changed.grants()));
+    return changed;
+  }
+
+  @DELETE
+  @Path("{name}")
+  @Operation(summary = "Delete a user")
+  @APIResponse(responseCode = "204", description = "Deleted")
+  public void delete(@PathParam("name") String name) {
+    userService.delete(name, caller.actor());
+  }
+
+  @POST
+  @Path("{name}/sign-out")
+  @Operation(summary = "End all sessions of a user")
+  @APIResponse(responseCode = "204", description = "Signed out")
+  public void signOut(@PathParam("name") String name) {
+    userService.signOutEverywhere(name, caller.actor());
+  }
+
+  private static UserForm required(@Nullable UserForm form) {
+    if (form == null) {
+      throw new InvalidInputException(
+          "", "The request has no body; send name, password and grants.");
+    }
+    return form;
+  }
+}

@@ -1,0 +1,127 @@
+package org.failoverdashboard.web.access;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.websocket.CloseReason;
+import jakarta.websocket.CloseReason.CloseCodes;
+import jakarta.websocket.Session;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.access.api.IdentityResolver;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.web.access.Authorizer.AccessDecision;
+import org.failoverdashboard.web.security.RequestIdentity;
+import org.failoverdashboard.web.security.ConcurrencyLimiter;
+
+/**
+ * Tracks and authorizes open WebSockets. A connection outlives its handshake, so permissions are
+ * rechecked periodically and the connection is closed when they change.
+ */
+@ApplicationScoped
+public class WebSocketAuthorizer {
+  private static final System.Logger LOG = System.getLogger(WebSocketAuthorizer.class.getName());
+  private static final Optional<AccessRule> TO_WATCH = PermissionTable.webSocket("/ws/v1/live");
+  private static final CloseReason NOTHING_TO_SEE =
+      new CloseReason(
+          CloseCodes.VIOLATED_POLICY, "Your session has ended or your permissions have changed");
+  private static final CloseReason SPOKE =
+      new CloseReason(CloseCodes.VIOLATED_POLICY, "This WebSocket does not accept messages");
+  private static final CloseReason TOO_MANY =
+      new CloseReason(CloseCodes.TRY_AGAIN_LATER, "You have too many open WebSockets");
+
+  private record Open(Session session, Identity who, VisibleClusters visible) {}
+
+  private final Map<String, Open> open = new ConcurrentHashMap<>();
+  private IdentityResolver identityResolver;
+  private ConcurrencyLimiter concurrencyLimiter;
+
+  /** For the container's proxy only. */
+  @SuppressWarnings("NullAway.Init")
+  protected WebSocketAuthorizer() {}
+
+  /**
+   * @param mostOfOne the maximum connections per user or key on this instance; 0 for no limit
+   */
+  @Inject
+  public WebSocketAuthorizer(
+      IdentityResolver identityResolver,
+      @ConfigProperty(name = "failover.limits.websockets-per-person", defaultValue = "1000")
+          int mostOfOne) {
+    this.identityResolver = identityResolver;
+    this.concurrencyLimiter =
+        new ConcurrencyLimiter(Integer.MAX_VALUE, mostOfOne == 0 ? Integer.MAX_VALUE : mostOfOne);
+  }
+
+  /**
+   * Returns the clusters that a new connection may see. Closes it and returns empty if it is not
+   * authorized or exceeds the limit.
+   */
+  public Optional<VisibleClusters> admit(Session session) {
+    Optional<Identity> who = RequestIdentity.fromPrincipal(session.getUserPrincipal());
+    Optional<VisibleClusters> visible = who.flatMap(this::sees);
+    if (visible.isEmpty()) {
+      close(session, NOTHING_TO_SEE);
+      return visible;
+    }
+    if (!concurrencyLimiter.tryAcquire(who.get().principal())) {
+      close(session, TOO_MANY);
+      return Optional.empty();
+    }
+    open.put(session.getId(), new Open(session, who.get(), visible.get()));
+    return visible;
+  }
+
+  public void remove(Session session) {
+    Open gone = open.remove(session.getId());
+    if (gone != null) {
+      concurrencyLimiter.release(gone.who().principal());
+    }
+  }
+
+  /** Closes a connection whose client sent a message. */
+  public void rejectMessage(Session session) {
+    close(session, SPOKE);
+  }
+
+  /** Returns the ids of user sessions with an open connection. */
+  Set<UUID> userSessionIds() {
+    return open.values().stream()
+        .flatMap(each -> Optional.ofNullable(each.who().session()).stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * Closes connections whose session or key is no longer valid, or whose visible clusters have
+   * changed. Call it every second.
+   */
+  public void revalidate() {
+    for (Open each : open.values()) {
+      if (!sees(each.who()).equals(Optional.of(each.visible()))) {
+        close(each.session(), NOTHING_TO_SEE);
+      }
+    }
+  }
+
+  private Optional<VisibleClusters> sees(Identity who) {
+    return identityResolver
+        .revalidate(who)
+        .filter(now -> Authorizer.decide(now, TO_WATCH, null) == AccessDecision.ALLOWED)
+        .map(now -> now.clustersWithAnyRole(PermissionTable.SEE));
+  }
+
+  private void close(Session session, CloseReason reason) {
+    remove(session);
+    try {
+      session.close(reason);
+    } catch (IOException | IllegalStateException gone) {
+      LOG.log(System.Logger.Level.DEBUG, "The WebSocket was already closed", gone);
+    }
+  }
+}

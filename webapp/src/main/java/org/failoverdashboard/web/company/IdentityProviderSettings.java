@@ -1,0 +1,108 @@
+package org.failoverdashboard.web.company;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.failoverdashboard.access.api.GroupRoleMapping;
+import org.failoverdashboard.access.api.GroupRoleMapping.BadRoleMapException;
+import org.failoverdashboard.access.api.SessionService;
+
+/** Reads the settings common to OIDC and LDAP, and collects their validation errors. */
+public final class IdentityProviderSettings {
+  /** The loopback host names. */
+  public static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+
+  private static final Duration SHORTEST = Duration.ofMinutes(5);
+  private static final Duration USUAL = Duration.ofHours(8);
+
+  /** The label follows a {@code ~} in usernames, so they cannot collide with local ones. */
+  private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,62}[a-z0-9])?");
+
+  private final String prefix;
+  private final Function<String, Optional<String>> given;
+  private final List<String> wrong = new ArrayList<>();
+
+  /**
+   * @param prefix the prefix of all variables, such as {@code FAILOVER_OIDC_}
+   * @param given looks up a variable by its full name
+   */
+  public IdentityProviderSettings(String prefix, Function<String, Optional<String>> given) {
+    this.prefix = prefix;
+    this.given = given;
+  }
+
+  /** Returns the trimmed value, or empty if it is unset or blank. */
+  public Optional<String> text(String name) {
+    return given.apply(prefix + name).map(String::strip).filter(value -> !value.isEmpty());
+  }
+
+  /** Returns the value. If it is unset, records an error and returns an empty string. */
+  public String required(String name, String advice) {
+    Optional<String> value = text(name);
+    if (value.isEmpty()) {
+      wrong(name, "is missing: " + advice);
+    }
+    return value.orElse("");
+  }
+
+  /**
+   * Returns the label that identifies the provider in usernames.
+   *
+   * @param usual the default
+   */
+  public String label(String usual) {
+    String label = text("LABEL").orElse(usual);
+    if (!LABEL.matcher(label).matches()) {
+      wrong("LABEL", "\"" + label + "\" must be lower-case letters, digits, dots and hyphens");
+    }
+    return label;
+  }
+
+  /** Returns the mapping of groups to roles. */
+  public GroupRoleMapping roles() {
+    String text =
+        required("ROLES", "map groups to roles, such as dba=admin; on-call=operator; all=viewer");
+    try {
+      return text.isEmpty() ? new GroupRoleMapping(Map.of()) : GroupRoleMapping.parse(text);
+    } catch (BadRoleMapException bad) {
+      wrong("ROLES", String.valueOf(bad.getMessage()));
+      return new GroupRoleMapping(Map.of());
+    }
+  }
+
+  /** How long a session may last. */
+  public Duration sessionLifetime() {
+    String text = text("SESSION").orElse(USUAL.toString());
+    try {
+      Duration life = Duration.parse(text);
+      if (life.compareTo(SHORTEST) >= 0 && life.compareTo(SessionService.MAX_LIFETIME) <= 0) {
+        return life;
+      }
+    } catch (DateTimeParseException nonsense) {
+      // Reported below.
+    }
+    wrong("SESSION", "\"" + text + "\" must be a duration from PT5M (five minutes) to PT12H");
+    return USUAL;
+  }
+
+  /** Records an error in a variable with this prefix. */
+  public void wrong(String name, String reason) {
+    wrong(prefix + name + " " + reason + ".");
+  }
+
+  /** Records an error in a related setting. */
+  public void wrong(String sentence) {
+    wrong.add(sentence);
+  }
+
+  /** Returns the recorded errors. */
+  public List<String> wrong() {
+    return List.copyOf(wrong);
+  }
+}

@@ -1,0 +1,213 @@
+package org.failoverdashboard.web.https;
+
+import com.unboundid.asn1.ASN1Element;
+import com.unboundid.asn1.ASN1Exception;
+import com.unboundid.asn1.ASN1Integer;
+import com.unboundid.asn1.ASN1Null;
+import com.unboundid.asn1.ASN1ObjectIdentifier;
+import com.unboundid.asn1.ASN1OctetString;
+import com.unboundid.asn1.ASN1Sequence;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A certificate chain and its private key, read from PEM files.
+ *
+ * @param chain the server's certificate first
+ */
+record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
+  private static final Pattern KEY =
+      Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([^-]*)-----END \\1PRIVATE KEY-----");
+
+  /** Other PEM blocks, which Java would treat as damaged certificates. */
+  private static final Pattern OTHERS =
+      Pattern.compile("(?s)-----BEGIN ([A-Z0-9 ]*(?:KEY|PARAMETERS))-----.*?-----END \\1-----");
+
+  /** The signature algorithm for each key type (Java Security Standard Algorithm Names). */
+  private static final Map<String, String> SIGNING =
+      Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
+
+  /** The OIDs of the key types (RFC 3279, 2.3.1 and 2.3.5). */
+  private static final String RSA = "1.2.840.113549.1.1.1";
+
+  private static final String EC = "1.2.840.10045.2.1";
+
+  /** The tag of the parameters in a key of SEC 1. */
+  private static final byte CURVE = (byte) 0xA0;
+
+  PemCertificateAndKey {
+    chain = List.copyOf(chain);
+  }
+
+  /**
+   * @throws IOException if a file is invalid or the key matches no certificate
+   */
+  static PemCertificateAndKey read(Path certificates, Path key) throws IOException {
+    PrivateKey own = key(key);
+    List<X509Certificate> all = certificates(certificates);
+    X509Certificate leaf =
+        all.stream()
+            .filter(each -> belongsTogether(own, each))
+            .findFirst()
+            .orElseThrow(() ->
+                new IOException(
+                    "the key in " + key + " does not match any certificate in " + certificates));
+    return new PemCertificateAndKey(own, chain(leaf, all));
+  }
+
+  /**
+   * Orders the chain from leaf to root and drops unrelated certificates, as Java's PKCS12KeyStore
+   * requires.
+   */
+  private static List<Certificate> chain(X509Certificate leaf, List<X509Certificate> all) {
+    List<Certificate> chain = new ArrayList<>();
+    Optional<X509Certificate> next = Optional.of(leaf);
+    while (next.isPresent()) {
+      X509Certificate last = next.get();
+      chain.add(last);
+      next =
+          all.stream()
+              .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+              .filter(each -> !chain.contains(each))
+              .findFirst();
+    }
+    return chain;
+  }
+
+  /** One file may hold them and the key: cert-manager's tls-combined.pem, or lego's by --pem. */
+  private static List<X509Certificate> certificates(Path file) throws IOException {
+    String text = new String(read(file), StandardCharsets.ISO_8859_1);
+    byte[] without = OTHERS.matcher(text).replaceAll("").getBytes(StandardCharsets.ISO_8859_1);
+    try {
+      List<X509Certificate> all =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(without))
+              .stream()
+              .map(X509Certificate.class::cast)
+              .toList();
+      if (!all.isEmpty()) {
+        return all;
+      }
+    } catch (CertificateException unreadable) {
+      throw new IOException(file + " contains no readable PEM certificate", unreadable);
+    }
+    throw new IOException(file + " contains no PEM certificate");
+  }
+
+  private static PrivateKey key(Path file) throws IOException {
+    Matcher found = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
+    if (!found.find()) {
+      throw new IOException(
+          file
+              + " contains no unencrypted PEM key; convert the key with: openssl pkcs8"
+              + " -topk8 -nocrypt -in KEY -out NEW");
+    }
+    PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(pkcs8(file, found));
+    for (String kind : SIGNING.keySet()) {
+      try {
+        return KeyFactory.getInstance(kind).generatePrivate(spec);
+      } catch (InvalidKeySpecException another) {
+        // Try the next key type.
+      } catch (GeneralSecurityException missing) {
+        throw new IOException("this Java runtime does not support the key type " + kind, missing);
+      }
+    }
+    throw new IOException(
+        file + " contains an unsupported key type; use one of " + SIGNING.keySet());
+  }
+
+  /**
+   * Wraps a PKCS #1 (RFC 8017, A.1.2) or SEC 1 (RFC 5915) key as PKCS #8 (RFC 5208, 5).
+   * cert-manager and older OpenSSL versions write those formats by default.
+   */
+  private static byte[] pkcs8(Path file, Matcher found) throws IOException {
+    try {
+      byte[] key = Base64.getMimeDecoder().decode(found.group(2));
+      return switch (found.group(1)) {
+        case "RSA " -> pkcs8(key, new ASN1ObjectIdentifier(RSA), new ASN1Null());
+        case "EC " -> pkcs8(key, new ASN1ObjectIdentifier(EC), curve(key));
+        default -> key;
+      };
+    } catch (ASN1Exception | IllegalArgumentException damaged) {
+      throw new IOException(file + " contains a damaged key", damaged);
+    }
+  }
+
+  private static byte[] pkcs8(byte[] key, ASN1Element... kind) {
+    return new ASN1Sequence(new ASN1Integer(0), new ASN1Sequence(kind), new ASN1OctetString(key))
+        .encode();
+  }
+
+  private static ASN1Element curve(byte[] key) throws ASN1Exception {
+    for (ASN1Element part : ASN1Sequence.decodeAsSequence(key).elements()) {
+      if (part.getType() == CURVE) {
+        return ASN1Element.decode(part.getValue());
+      }
+    }
+    throw new IllegalArgumentException("it names no curve");
+  }
+
+  private static byte[] read(Path file) throws IOException {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException unreadable) {
+      throw new IOException(file + " cannot be read", unreadable);
+    }
+  }
+
+  private static boolean belongsTogether(PrivateKey key, Certificate certificate) {
+    try {
+      Signature signing = Signature.getInstance(SIGNING.getOrDefault(key.getAlgorithm(), "EdDSA"));
+      signing.initSign(key);
+      signing.update((byte) 1);
+      byte[] signed = signing.sign();
+      signing.initVerify(certificate.getPublicKey());
+      signing.update((byte) 1);
+      return signing.verify(signed);
+    } catch (GeneralSecurityException otherKinds) {
+      return false;
+    }
+  }
+
+  /** As a key store (PKCS #12) under that password. */
+  byte[] keyStore(String password) throws IOException {
+    try {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      store.setKeyEntry("default", key, password.toCharArray(), chain.toArray(Certificate[]::new));
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      store.store(bytes, password.toCharArray());
+      return bytes.toByteArray();
+    } catch (GeneralSecurityException impossible) {
+      throw new IOException("cannot write the certificate and key to a key store", impossible);
+    }
+  }
+
+  /** Without the key. */
+  @Override
+  public String toString() {
+    return "PemCertificateAndKey[" + chain.size() + " certificates]";
+  }
+}

@@ -1,0 +1,78 @@
+package org.failoverdashboard.web.inventory;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.NotFoundException;
+import java.util.List;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.web.access.Caller;
+import org.jspecify.annotations.Nullable;
+
+/** Applies inventory edits on behalf of the caller and looks up stored objects. */
+@ApplicationScoped
+public class InventoryRequestHandler {
+  @Inject private InventoryEditor editor;
+  @Inject private Caller caller;
+
+  List<InventoryChange> now(InventoryEdit edit, Options options) {
+    return editor.edit(edit, options, caller.actor());
+  }
+
+  /** Writes without asking any server. */
+  void write(InventoryEdit edit) {
+    now(edit, new Options(false, false));
+  }
+
+  /** Asks the servers that are new first, if wanted; then writes. */
+  void write(InventoryEdit edit, boolean checkServers) {
+    now(edit, new Options(false, checkServers));
+  }
+
+  VersionedForm<RegionForm> region(String code) {
+    return editor.regions().stream()
+        .filter(versionedForm -> code.equals(versionedForm.form().code()))
+        .findFirst()
+        .orElseThrow(() -> noRegion(code));
+  }
+
+  static NotFoundException noRegion(String code) {
+    return new NotFoundException("There is no region " + code + ".");
+  }
+
+  VersionedForm<ClusterForm> cluster(String name) {
+    return editor.clusters().stream()
+        .filter(versionedForm -> name.equals(versionedForm.form().name()))
+        .findFirst()
+        .orElseThrow(() -> new NotFoundException("There is no cluster " + name + "."));
+  }
+
+  VersionedForm<NodeForm> node(String clusterName, String name) {
+    VersionedForm<ClusterForm> cluster = cluster(clusterName);
+    return nodes(cluster.form()).stream()
+        .filter(node -> name.equals(node.name()))
+        .findFirst()
+        .map(node -> new VersionedForm<>(node, cluster.version()))
+        .orElseThrow(
+            () -> new NotFoundException("Cluster " + clusterName + " has no node " + name + "."));
+  }
+
+  static List<NodeForm> nodes(ClusterForm cluster) {
+    return cluster.nodes() == null ? List.of() : cluster.nodes();
+  }
+
+  /** A body may be missing, or be the JSON null: both reach a resource as null. */
+  static <T> T required(@Nullable T body) {
+    if (body == null) {
+      throw new InvalidInputException("", "The request has no body. Send the object to store.");
+    }
+    return body;
+  }
+}

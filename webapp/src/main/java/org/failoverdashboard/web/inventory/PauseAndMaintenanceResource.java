@@ -1,0 +1,110 @@
+package org.failoverdashboard.web.inventory;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.time.Instant;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.act.ReasonForm;
+import org.failoverdashboard.web.rest.TimestampParser;
+import org.jspecify.annotations.Nullable;
+
+/** REST endpoints to pause a cluster and to put a node in maintenance. */
+@Path("/")
+@Consumes(MediaType.APPLICATION_JSON)
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Act")
+@ApplicationScoped
+public class PauseAndMaintenanceResource {
+  /**
+   * Starts or ends the maintenance of a node.
+   *
+   * @param on required
+   * @param reason required
+   * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
+   */
+  public record MaintenanceForm(
+      @Nullable Boolean on, @Nullable String reason, @Nullable String until) {}
+
+  /**
+   * Pauses a cluster.
+   *
+   * @param reason required
+   * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
+   */
+  public record PauseForm(@Nullable String reason, @Nullable String until) {}
+
+  @Inject private InventoryRequestHandler requestHandler;
+  @Inject private Time time;
+
+  @POST
+  @Path("clusters/{cluster}/pause")
+  @Operation(
+      summary = "Pause automatic actions on a cluster; monitoring continues",
+      description =
+          "The user and the reason are shown wherever the pause blocks an action. If"
+              + " until is set, the cluster resumes automatically at that time. Pause it"
+              + " again to change the time.")
+  @APIResponse(responseCode = "200", description = "The paused cluster")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response pause(@PathParam("cluster") String cluster, @Nullable PauseForm form) {
+    PauseForm sent = form == null ? new PauseForm(null, null) : form;
+    requestHandler.write(new InventoryEdit.Pause(cluster, true, sent.reason(), end(sent.until())));
+    return EntityTags.ok(requestHandler.cluster(cluster));
+  }
+
+  @POST
+  @Path("clusters/{cluster}/resume")
+  @Operation(summary = "Resume automatic actions on a cluster")
+  @APIResponse(responseCode = "200", description = "The resumed cluster")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response resume(@PathParam("cluster") String cluster, @Nullable ReasonForm form) {
+    requestHandler.write(new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)));
+    return EntityTags.ok(requestHandler.cluster(cluster));
+  }
+
+  private @Nullable Instant end(@Nullable String until) {
+    if (until == null) {
+      return null;
+    }
+    Instant end = TimestampParser.read("until", until);
+    if (!end.isAfter(time.now())) {
+      throw new InvalidInputException("until", "must be in the future, was " + until);
+    }
+    return end;
+  }
+
+  @POST
+  @Path("clusters/{cluster}/nodes/{node}/maintenance")
+  @Operation(
+      summary = "Begin or end the maintenance of a node",
+      description =
+          "A node in maintenance is monitored but not changed. A standby is not"
+              + " promoted, detached or repointed. A primary is not failed over. A former"
+              + " primary is not fenced or rejoined.")
+  @APIResponse(responseCode = "200", description = "The updated node")
+  public Response maintenance(
+      @PathParam("cluster") String cluster,
+      @PathParam("node") String node,
+      @Nullable MaintenanceForm form) {
+    MaintenanceForm sent = InventoryRequestHandler.required(form);
+    if (sent.on() == null) {
+      throw new InvalidInputException(
+          "on", "is required: true to start maintenance, false to end it");
+    }
+    requestHandler.write(
+        new InventoryEdit.Maintenance(cluster, node, sent.on(), sent.reason(), end(sent.until())));
+    return EntityTags.ok(requestHandler.node(cluster, node));
+  }
+}

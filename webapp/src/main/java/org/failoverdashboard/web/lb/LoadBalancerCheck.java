@@ -1,0 +1,38 @@
+package org.failoverdashboard.web.lb;
+
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.monitoring.api.routing.MaxLag;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.jspecify.annotations.Nullable;
+
+/** A load balancer's check of one node, received over HTTP or the agent protocol. */
+record LoadBalancerCheck(ClusterView cluster, NodeView node, TrafficType question) {
+
+  /**
+   * @param path such as {@code /clusters/orders/nodes/orders-1/primary}
+   * @return empty where it names nothing that is watched
+   */
+  static Optional<LoadBalancerCheck> of(LiveClusterViews live, @Nullable String path) {
+    List<String> parts = path == null ? List.of() : List.of(path.split("/", -1));
+    if (parts.size() != 6 || !parts.get(1).equals("clusters") || !parts.get(3).equals("nodes")) {
+      return Optional.empty();
+    }
+    return live.cluster(parts.get(2))
+        .flatMap(cluster ->
+            cluster.nodes().stream()
+                .filter(node -> node.name().equals(parts.get(4)))
+                .findFirst()
+                .flatMap(node ->
+                    TrafficType.named(parts.get(5))
+                        .map(trafficType -> new LoadBalancerCheck(cluster, node, trafficType))));
+  }
+
+  RoutingDecision verdict(@Nullable MaxLag maxLag) {
+    return RoutingDecision.of(cluster, node, question, maxLag);
+  }
+}

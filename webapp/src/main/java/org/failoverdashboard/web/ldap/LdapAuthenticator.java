@@ -1,0 +1,160 @@
+package org.failoverdashboard.web.ldap;
+
+import com.unboundid.ldap.sdk.LDAPException;
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
+import org.eclipse.microprofile.config.Config;
+import org.failoverdashboard.access.api.ExternalUserService;
+import org.failoverdashboard.access.api.ExternalUser;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.company.ExternalUserRules;
+import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.TlsSocketFactories;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates users against the configured LDAP directory, if any. Configuration errors are
+ * logged at startup and disable only LDAP sign-in.
+ */
+@ApplicationScoped
+public class LdapAuthenticator {
+  private static final System.Logger LOG = System.getLogger(LdapAuthenticator.class.getName());
+
+  /** The minimum duration of a rejection, so that timing does not reveal which names exist. */
+  private static final Duration AT_LEAST = Duration.ofMillis(400);
+
+  private record Ready(LdapSettings settings, LdapDirectory directory) {}
+
+  @Inject private Config config;
+  @Inject private ExternalUserService arrivals;
+  @Inject private Time time;
+  private @Nullable Ready ready;
+
+  void started(@Observes Startup startup) {
+    // Observing startup creates this bean, which logs configuration errors.
+  }
+
+  @PostConstruct
+  void read() {
+    LdapSettingsReader.Read read =
+        LdapSettingsReader.read(name -> config.getOptionalValue(name, String.class));
+    read.wrong().forEach(LdapAuthenticator::logConfigurationError);
+    read.settings().ifPresent(this::prepare);
+  }
+
+  private void prepare(LdapSettings settings) {
+    try {
+      SSLSocketFactory trusting = TlsSocketFactories.of(settings.authorities());
+      ready = new Ready(settings, new LdapDirectory(settings, trusting, time));
+    } catch (IOException unreadable) {
+      logConfigurationError(
+          "FAILOVER_LDAP_CA_FILE "
+              + settings.authorities().orElse("")
+              + " cannot be read: "
+              + unreadable.getMessage());
+    }
+  }
+
+  private static void logConfigurationError(String wrong) {
+    LOG.log(System.Logger.Level.ERROR, "LDAP sign-in is disabled: " + wrong);
+  }
+
+  /** Returns whether a directory is configured correctly. */
+  public boolean isConfigured() {
+    return ready != null;
+  }
+
+  /**
+   * Returns whether a user who signed in with a password is an LDAP user. The label is not
+   * compared, because names keep their original label.
+   */
+  public boolean isLdapUser(Identity person) {
+    Ready asked = ready;
+    return asked != null && person.name().contains("~");
+  }
+
+  /** Returns the maximum session lifetime of LDAP users. */
+  public Duration sessionLifetime() {
+    Ready asked = ready;
+    return asked == null ? SessionService.MAX_LIFETIME : asked.settings().life();
+  }
+
+  /** Returns the directory's URL, or an empty string if none is configured. */
+  public String issuer() {
+    Ready asked = ready;
+    return asked == null ? "" : asked.settings().issuer();
+  }
+
+  /**
+   * @return empty if the name or password is wrong; both take equally long
+   * @throws LdapUnavailableException if the directory is unavailable
+   * @throws SignInRefusedException if the credentials are correct but the user may not sign in
+   */
+  public Optional<Identity> byPassword(String user, String password) throws SignInRefusedException {
+    Ready asked = ready;
+    if (asked == null) {
+      return Optional.empty();
+    }
+    long begun = time.nanoTime();
+    String name = ExternalUserRules.name(user);
+    Optional<LdapDirectory.LdapUser> found = found(asked, name, password);
+    if (found.isEmpty()) {
+      waitUntil(begun + AT_LEAST.toNanos());
+      return Optional.empty();
+    }
+    return Optional.of(welcome(asked.settings(), name, found.get()));
+  }
+
+  private static Optional<LdapDirectory.LdapUser> found(Ready asked, String name, String password)
+      throws SignInRefusedException {
+    try {
+      return name.isEmpty()
+          ? asked.directory().byPassword("nobody", "")
+          : asked.directory().byPassword(name, password);
+    } catch (LDAPException away) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          asked.settings().issuer() + " is unavailable or returned an error: " + away.getMessage());
+      throw new LdapUnavailableException(asked.settings().issuer(), away);
+    }
+  }
+
+  private Identity welcome(LdapSettings settings, String name, LdapDirectory.LdapUser ldapUser)
+      throws SignInRefusedException {
+    List<RoleGrant> grants = settings.roles().grants(ldapUser.groups());
+    String known = settings.known(name);
+    if (grants.isEmpty()) {
+      arrivals.revokeAllPermissions(settings.issuer(), ldapUser.subject());
+      arrivals.revokeAllPermissions(settings.issuer(), ldapUser.former());
+      throw new SignInRefusedException(
+          SignInRefusal.NO_ROLE, "None of the user's groups is mapped to a role", known);
+    }
+    return ExternalUserRules.admitted(
+        arrivals.register(
+            new ExternalUser(settings.issuer(), ldapUser.subject(), ldapUser.former(), known, grants)));
+  }
+
+  private void waitUntil(long nanos) {
+    long left = nanos - time.nanoTime();
+    if (left <= 0) {
+      return;
+    }
+    try {
+      time.sleep(Duration.ofNanos(left));
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,10 @@
+package org.failoverdashboard.web.ldap;
+
+/** Thrown when credentials cannot be checked because the LDAP directory is unavailable. */
+public final class LdapUnavailableException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public LdapUnavailableException(String place, Throwable cause) {
+    super(place + " is unavailable or returned an error", cause);
+  }
+}

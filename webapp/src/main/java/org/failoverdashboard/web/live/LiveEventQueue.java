@@ -1,0 +1,169 @@
+package org.failoverdashboard.web.live;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.failover.api.ReadinessChanged;
+import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.history.api.incidents.IncidentChanged;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews.PeerViewChanged;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService.SimulationsChanged;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.live.BrowserChannel.Wire;
+import org.failoverdashboard.web.live.LiveFeed.Change;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.InstanceStatusService;
+import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+import org.failoverdashboard.web.live.status.DashboardStateService;
+import org.failoverdashboard.web.metrics.PushMetrics;
+import org.jspecify.annotations.Nullable;
+
+/** Queues CDI events for the thread that pushes updates to browsers. */
+@ApplicationScoped
+public class LiveEventQueue {
+  private static final System.Logger LOG = System.getLogger(LiveEventQueue.class.getName());
+
+  /**
+   * For one browser: frames of half a second or more, which all share, and what a thousand clusters
+   * are and how each of two observers sees them. To send everything anew instead would cost more
+   * than all that waits.
+   */
+  private static final BrowserChannel.Room ROOM = new BrowserChannel.Room(128, 4_096);
+
+  /** Of so many frames to a browser one is timed: to write each down took 6 % of sending them. */
+  private static final int TIMED = 16;
+
+  /** About what 1,000 nodes say in a second. */
+  private static final int TAKEN_AT_ONCE = 2_000;
+
+  /** Lock-free, because producers hold a cluster lock and must not block. */
+  private final BlockingQueue<Change> changes = new LinkedTransferQueue<>();
+
+  @Inject private DashboardStateService stateService;
+  @Inject private InstanceStatusService observers;
+  @Inject private FaultSimulationService simulationService;
+  @Inject private LiveClusterViews live;
+  @Inject private ObjectMapper json;
+  @Inject private IdGenerator idGenerator;
+  @Inject private Time time;
+  @Inject private PushMetrics metrics;
+
+  /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
+  void changed(@Observes @Priority(0) ClusterViewChanged changed) {
+    ClusterView shown = simulationService.applyTo(changed.view());
+    changes.add(new Change.ViewChanged(new UpdateThrottle.Due(shown, changed.at(), changed.atNanos())));
+  }
+
+  void changed(@Observes ReadinessChanged changed) {
+    ClusterStatus.Ready readiness = ClusterStatus.Ready.of(changed.readiness());
+    // In this order: a view that becomes known in between counts as newer, with its own moment.
+    long since = time.nanoTime();
+    Instant at = time.now();
+    live.cluster(changed.cluster().name())
+        .map(simulationService::applyTo)
+        .map(view -> new Change.ReadinessMoved(new UpdateThrottle.Due(view, at, since), readiness))
+        .ifPresent(changes::add);
+  }
+
+  void changed(@Observes IncidentChanged changed) {
+    changes.add(new Change.IncidentMoved(changed.incident(), time.nanoTime()));
+  }
+
+  void recorded(@Observes RecordedEvent recorded) {
+    changes.add(new Change.Happened(recorded.event(), time.nanoTime()));
+  }
+
+  void changed(@Observes PeerViewChanged changed) {
+    changes.add(
+        new Change.SightMoved(
+            changed.sight().observer(), InstanceStatusService.item(changed.sight()), time.nanoTime()));
+  }
+
+  void changed(@Observes InventoryChanged changed) {
+    changes.add(new Change.InventoryMoved());
+  }
+
+  /** Rare, and every cluster may look another way: everybody gets everything anew. */
+  void changed(@Observes SimulationsChanged changed) {
+    changes.add(new Change.InventoryMoved());
+  }
+
+  /** A second has passed. */
+  void tick(List<Degraded> degraded) {
+    changes.add(new Change.ObserversMoved(observers.now(), time.nanoTime()));
+    changes.add(new Change.Tick(degraded));
+  }
+
+  /** A browser came; it is sent what its owner may see until {@link #leave}. */
+  BrowserChannel join(Wire wire, VisibleClusters visibleClusters, Change.@Nullable Seen seen) {
+    BrowserChannel channel = new BrowserChannel(wire, visibleClusters, ROOM, new ChannelListener());
+    changes.add(new Change.Joined(channel, seen));
+    return channel;
+  }
+
+  void leave(BrowserChannel channel) {
+    changes.add(new Change.Left(channel));
+  }
+
+  /** Feeds the browsers until the thread is interrupted. */
+  void run() {
+    LiveFeed feed = new LiveFeed(idGenerator.next().toString(), stateService::now, json, time);
+    while (!Thread.currentThread().isInterrupted()) {
+      try {
+        step(feed);
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+      } catch (RuntimeException broken) {
+        LOG.log(System.Logger.Level.ERROR, "A change could not be pushed to browsers", broken);
+      }
+    }
+  }
+
+  /**
+   * What waits is taken before anything is sent: of many views only the last counts. Not without
+   * end, since more may come meanwhile than is taken.
+   */
+  private void step(LiveFeed feed) throws InterruptedException {
+    OptionalLong due = feed.nextFlush();
+    Change next =
+        due.isEmpty() ? changes.take() : changes.poll(due.getAsLong(), TimeUnit.NANOSECONDS);
+    for (int taken = 1; next != null; taken++) {
+      feed.accept(next);
+      next = taken < TAKEN_AT_ONCE ? changes.poll() : null;
+    }
+    feed.flush();
+    metrics.sessions(feed.sessions());
+  }
+
+  /** What becomes of one browser's frames. */
+  private final class ChannelListener implements BrowserChannel.Listener {
+    private int frames;
+
+    @Override
+    public void sent(WebSocketFrame frame) {
+      if (frames++ % TIMED == 0) {
+        metrics.sent(time.nanoTime() - frame.sinceNanos());
+      }
+    }
+
+    @Override
+    public void readsAgain(BrowserChannel channel) {
+      changes.add(new Change.ReadsAgain(channel));
+    }
+  }
+}

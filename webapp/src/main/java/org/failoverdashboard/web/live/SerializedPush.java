@@ -1,0 +1,133 @@
+package org.failoverdashboard.web.live;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.regions.api.time.Time;
+
+/**
+ * A serialized push message, shared by all sessions.
+ *
+ * @param key its subject; a newer message with the same key supersedes it
+ * @param sinceNanos monotonic time of the change
+ * @param audience the sessions that receive it
+ */
+record SerializedPush(String key, long seq, String text, long sinceNanos, Audience audience) {
+  /** This message for another audience. */
+  SerializedPush to(Audience others) {
+    return new SerializedPush(key, seq, text, sinceNanos, others);
+  }
+
+  /** Selects recipients by the clusters they may view. */
+  @FunctionalInterface
+  interface Audience {
+    /** What speaks of no cluster. */
+    Audience EVERYBODY = visibleClusters -> true;
+
+    /** What is of no single cluster. */
+    Audience WHO_SEES_ALL = VisibleClusters::everything;
+
+    Audience WHO_SEES_A_PART = visibleClusters -> !visibleClusters.everything();
+
+    boolean includes(VisibleClusters visibleClusters);
+
+    /** Selects sessions that may view the cluster. */
+    static Audience of(String cluster) {
+      return visibleClusters -> visibleClusters.sees(cluster);
+    }
+
+    /** Selects sessions with exactly this visibility. */
+    static Audience just(VisibleClusters which) {
+      return which::equals;
+    }
+  }
+
+  /** Writes pushes as JSON. */
+  record Writer(ObjectMapper json, Time time) {
+    /** A push that is given its number and its time. */
+    @FunctionalInterface
+    interface Numbered {
+      PushMessage push(long seq, Instant at);
+    }
+
+    /**
+     * Writes one that everybody is told.
+     *
+     * @param key what it speaks of
+     * @param sinceNanos when what it tells became known, by the monotonic clock
+     */
+    SerializedPush write(String key, long seq, long sinceNanos, Numbered numbered) {
+      try {
+        Instant at = time.now().minusNanos(time.nanoTime() - sinceNanos);
+        return new SerializedPush(
+            key,
+            seq,
+            json.writeValueAsString(numbered.push(seq, at)),
+            sinceNanos,
+            Audience.EVERYBODY);
+      } catch (JsonProcessingException impossible) {
+        throw new IllegalStateException("cannot be written as JSON: " + key, impossible);
+      }
+    }
+  }
+
+  /**
+   * The newest message of each key, in the order of their numbers. Both what waits for a slow
+   * client and what a returning client may have missed.
+   *
+   * <p>Invariant: it never holds more than its bound; what fell out is not forgotten silently.
+   */
+  static final class Latest {
+    private final int bound;
+    private final LinkedHashMap<String, SerializedPush> byKey = new LinkedHashMap<>();
+    private long lost;
+
+    Latest(int bound) {
+      this.bound = bound;
+    }
+
+    /** False when the oldest had to go to make room. */
+    boolean put(SerializedPush serializedPush) {
+      byKey.putLast(serializedPush.key(), serializedPush);
+      if (byKey.size() <= bound) {
+        return true;
+      }
+      lost = byKey.pollFirstEntry().getValue().seq();
+      return false;
+    }
+
+    /** The oldest of them, at least one, as many as go into one frame; they are left no more. */
+    List<SerializedPush> takeSome() {
+      List<SerializedPush> some = new ArrayList<>();
+      int length = 0;
+      while (!byKey.isEmpty()) {
+        length += byKey.firstEntry().getValue().text().length() + 1;
+        if (!some.isEmpty() && length > WebSocketFrame.LONGEST) {
+          break;
+        }
+        some.add(byKey.pollFirstEntry().getValue());
+      }
+      return some;
+    }
+
+    /** All after that number; empty when some of them are lost. */
+    Optional<List<SerializedPush>> after(long seq) {
+      return seq < lost
+          ? Optional.empty()
+          : Optional.of(byKey.values().stream().filter(serializedPush -> serializedPush.seq() > seq).toList());
+    }
+
+    void clear() {
+      byKey.clear();
+    }
+
+    int size() {
+      return byKey.size();
+    }
+  }
+}

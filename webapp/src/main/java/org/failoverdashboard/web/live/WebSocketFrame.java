@@ -1,0 +1,178 @@
+package org.failoverdashboard.web.live;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.Collectors;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A WebSocket frame holding one JSON message or an array of them. Batching pays because the cost is
+ * mostly per send.
+ */
+final class WebSocketFrame {
+  /**
+   * In characters. Each browser takes the memory of what is on its way to it, so a burst goes to a
+   * thousand of them piece by piece.
+   */
+  static final int LONGEST = 65_536;
+
+  /** The subprotocol of browsers that unpack: plain text comes in text frames, packed in binary. */
+  static final String PACKED_PROTOCOL = "failover.packed.v1";
+
+  /** In characters: what is shorter is not worth the work of either side. */
+  private static final int WORTH_PACKING = 512;
+
+  private final List<SerializedPush> messages;
+  private final String text;
+
+  /** Whether it goes to many: only then packing it pays. */
+  private final boolean shared;
+
+  private volatile @Nullable ByteBuffer packed;
+
+  /** Caches the last merged frame, which many browsers share. */
+  private volatile @Nullable WebSocketFrame joined;
+
+  private WebSocketFrame(List<SerializedPush> messages, boolean shared) {
+    this.messages = List.copyOf(messages);
+    this.text =
+        messages.size() == 1
+            ? messages.getFirst().text()
+            : messages.stream().map(SerializedPush::text).collect(Collectors.joining(",", "[", "]"));
+    this.shared = shared;
+  }
+
+  static WebSocketFrame of(SerializedPush serializedPush) {
+    return new WebSocketFrame(List.of(serializedPush), true);
+  }
+
+  /**
+   * @param messages at least one, in the order of their numbers
+   */
+  static WebSocketFrame of(List<SerializedPush> messages) {
+    return new WebSocketFrame(messages, true);
+  }
+
+  /** For one browser only, whose messages waited. */
+  static WebSocketFrame forOne(List<SerializedPush> messages) {
+    return new WebSocketFrame(messages, false);
+  }
+
+  /** All of them, in frames that are no longer than they must be where one message is long. */
+  static List<WebSocketFrame> split(List<SerializedPush> messages) {
+    return split(messages, true);
+  }
+
+  /** Like {@link #split(List)}, for one browser only: these are never packed. */
+  static List<WebSocketFrame> splitForOne(List<SerializedPush> messages) {
+    return split(messages, false);
+  }
+
+  private static List<WebSocketFrame> split(List<SerializedPush> messages, boolean shared) {
+    List<WebSocketFrame> frames = new ArrayList<>();
+    List<SerializedPush> together = new ArrayList<>();
+    int length = 0;
+    for (SerializedPush serializedPush : messages) {
+      int longer = serializedPush.text().length() + 1;
+      if (!together.isEmpty() && length + longer > LONGEST) {
+        frames.add(new WebSocketFrame(together, shared));
+        together.clear();
+        length = 0;
+      }
+      together.add(serializedPush);
+      length += longer;
+    }
+    if (!together.isEmpty()) {
+      frames.add(new WebSocketFrame(together, shared));
+    }
+    return frames;
+  }
+
+  /**
+   * Takes as many as fit into one, at least the first, and makes one of them. Many browsers take
+   * the same, and get the same.
+   *
+   * @param waiting not empty; what is taken is left there no more
+   */
+  static WebSocketFrame takeTogether(Queue<WebSocketFrame> waiting) {
+    WebSocketFrame first = waiting.remove();
+    List<SerializedPush> all = new ArrayList<>(first.messages);
+    int length = first.text.length();
+    for (WebSocketFrame next = waiting.peek(); next != null; next = waiting.peek()) {
+      length += next.text.length();
+      if (length > LONGEST) {
+        break;
+      }
+      all.addAll(next.messages);
+      waiting.remove();
+    }
+    return all.size() == first.messages.size() ? first : first.joined(all);
+  }
+
+  private WebSocketFrame joined(List<SerializedPush> all) {
+    WebSocketFrame known = joined;
+    if (known != null && known.messages.getLast() == all.getLast()) {
+      return known;
+    }
+    WebSocketFrame fresh = new WebSocketFrame(all, shared);
+    joined = fresh;
+    return fresh;
+  }
+
+  List<SerializedPush> messages() {
+    return messages;
+  }
+
+  /** What goes over the wire. */
+  String text() {
+    return text;
+  }
+
+  /**
+   * The text deflated (RFC 1951, no header), once for all browsers that unpack: what a change costs
+   * is its way to a thousand of them, byte by byte. Empty where the text is the better way.
+   */
+  Optional<ByteBuffer> packed() {
+    if (!shared || text.length() < WORTH_PACKING) {
+      return Optional.empty();
+    }
+    ByteBuffer known = packed;
+    if (known == null) {
+      known = deflated(text);
+      packed = known;
+    }
+    return Optional.of(known.duplicate());
+  }
+
+  /** When the oldest of the changes in it became known, by the monotonic clock. */
+  long sinceNanos() {
+    return messages.getFirst().sinceNanos();
+  }
+
+  /**
+   * Outside the heap, from where it is sent: the container would copy it there for each browser.
+   */
+  private static ByteBuffer deflated(String text) {
+    Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
+    try {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() / 4);
+      try (DeflaterOutputStream packing = new DeflaterOutputStream(bytes, deflater)) {
+        packing.write(text.getBytes(StandardCharsets.UTF_8));
+      }
+      return ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()).flip();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException("Could not compress a frame in memory", impossible);
+    } finally {
+      deflater.end();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package org.failoverdashboard.web.live.status;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.List;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.history.api.events.EventLog;
+import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.web.live.status.DashboardState.HandsOffItem;
+
+/** Builds the current dashboard state from memory. */
+@ApplicationScoped
+public class DashboardStateService {
+  /** And all that have not ended. */
+  private static final int INCIDENTS = 20;
+
+  public static final int EVENTS = 60;
+  private static final int LOOK_THROUGH = 10;
+
+  @Inject private LiveClusterViews live;
+  @Inject private Inventory inventory;
+  @Inject private IncidentService incidentService;
+  @Inject private EventLog events;
+  @Inject private MonitoringService watches;
+  @Inject private DegradedComponents parts;
+  @Inject private InstanceStatusService observers;
+  @Inject private FaultSimulationService simulationService;
+  @Inject private ReadinessService readying;
+
+  /** Returns the visible state. For restricted users, more events are scanned to fill the list. */
+  public DashboardState now(VisibleClusters visibleClusters) {
+    int events = EVENTS * (visibleClusters.everything() ? 1 : LOOK_THROUGH);
+    return all(events).seenBy(visibleClusters).newest(INCIDENTS, EVENTS);
+  }
+
+  private DashboardState all(int mostEvents) {
+    // First, so that they are of the moment that a snapshot names.
+    List<ClusterView> views = live.clusters();
+    return new DashboardState(
+        watches.instanceName(),
+        observers.now(),
+        views.stream().map(simulationService::applyTo).map(this::status).toList(),
+        inventory.regions(),
+        incidentService.recent(Integer.MAX_VALUE).stream().filter(this::canEnd).toList(),
+        events.recent(mostEvents).stream().map(RecordedEvent::event).toList(),
+        parts.degraded(),
+        simulationService.running().stream().map(SimulationItem::of).toList(),
+        HandsOffItem.of(inventory.clusters()));
+  }
+
+  ClusterStatus status(ClusterView view) {
+    return ClusterStatus.of(view, readying.latest(view.id()).map(ClusterStatus.Ready::of).orElse(null));
+  }
+
+  /** Hides open incidents of deleted clusters, which are closed only minutes later. */
+  private boolean canEnd(Incident incident) {
+    return incident.endedAt() != null || inventory.cluster(incident.cluster()).isPresent();
+  }
+}

@@ -1,0 +1,124 @@
+package org.failoverdashboard.web.live.status;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.failover.api.FailoverCapability;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.history.api.charts.SampleBacklog;
+import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+
+/** Tracks which Failover Dashboard components are unavailable or blocked. */
+@ApplicationScoped
+public class DegradedComponents {
+  @Inject private ControlDatabase database;
+  @Inject private RedisHealth redis;
+  @Inject private EventBacklog recording;
+  @Inject private SampleBacklog samples;
+  @Inject private FailoverCapability capability;
+  @Inject private CircuitBreakerService braking;
+  @Inject private Time time;
+
+  private final HistoryGap lost = new HistoryGap();
+  private volatile List<Degraded> degraded = List.of();
+
+  /** As of the last {@link #check}. */
+  List<Degraded> degraded() {
+    return degraded;
+  }
+
+  /** Asks every part; takes up to the 300 ms that Redis may take. */
+  public List<Degraded> check() {
+    List<Degraded> found = new ArrayList<>();
+    ControlDatabase.Status status = database.status();
+    if (status.state() != ControlDatabase.State.READY) {
+      found.add(new Degraded("control_database", consequence() + " " + status.reason()));
+    }
+    if (!redis.available()) {
+      found.add(
+          new Degraded(
+              "redis",
+              "Redis is unavailable. Monitoring and failover continue, but other"
+                  + " instances cannot see this instance's live state."));
+    }
+    if (status.state() == ControlDatabase.State.READY) {
+      capability
+          .blocker()
+          .ifPresent(reason ->
+              found.add(new Degraded("failover", "No failover can be started: " + reason + ".")));
+    }
+    MassFailure massFailure = braking.state().storm();
+    if (massFailure != null) {
+      found.add(
+          new Degraded(
+              "storm_brake",
+              massFailure.describe()
+                  + ". Automatic failover is blocked for all clusters until an operator"
+                  + " releases the circuit breaker or all clusters have been healthy for"
+                  + " a while."));
+    }
+    lost.look(recording.status().lost(), samples.status().lost(), time.now()).ifPresent(found::add);
+    degraded = List.copyOf(found);
+    return degraded;
+  }
+
+  private String consequence() {
+    return "No failover can be started. "
+        + recording.status().waiting()
+        + " events and "
+        + samples.status().waiting()
+        + " samples wait to be written.";
+  }
+
+  /**
+   * Reports lost events and samples for an hour, so that users see the gap after an outage ends.
+   */
+  static final class HistoryGap {
+    private static final Duration TOLD_FOR = Duration.ofHours(1);
+
+    private long events;
+    private long samples;
+    private Instant last = Instant.MIN;
+
+    /**
+     * @param eventsNow the number lost since startup
+     * @return the notice, if any
+     */
+    synchronized Optional<Degraded> look(long eventsNow, long samplesNow, Instant now) {
+      if (eventsNow > events || samplesNow > samples) {
+        last = now;
+      }
+      events = eventsNow;
+      samples = samplesNow;
+      return last.isAfter(now.minus(TOLD_FOR))
+          ? Optional.of(new Degraded("history", sentence()))
+          : Optional.empty();
+    }
+
+    private String sentence() {
+      List<String> lost = new ArrayList<>();
+      if (events > 0) {
+        lost.add(String.format(Locale.ROOT, "%,d events", events));
+      }
+      if (samples > 0) {
+        lost.add(String.format(Locale.ROOT, "%,d samples", samples));
+      }
+      return "History has a gap: "
+          + String.join(" and ", lost)
+          + " were lost since this instance started, most recently at "
+          + last.truncatedTo(ChronoUnit.SECONDS)
+          + ".";
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package org.failoverdashboard.web.live.status;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
+import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.history.api.past.PastCluster;
+import org.failoverdashboard.history.api.past.PastFleet;
+import org.failoverdashboard.history.api.past.PastNode;
+import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
+import org.failoverdashboard.web.rest.TimestampParser;
+
+/**
+ * Reconstructs the dashboard state for a past time, in the same format as the live state. WAL
+ * positions are not recorded and are omitted.
+ */
+@ApplicationScoped
+public class PastDashboardStateService {
+  private static final String FIELD = "as_of";
+
+  @Inject private PointInTimeService pointInTimeService;
+  @Inject private MonitoringService watches;
+
+  /**
+   * @param asOf as it stands in an address
+   * @param visibleClusters only of these clusters
+   * @throws InvalidInputException when it is no moment, or one of which nothing is known
+   */
+  DashboardState at(String asOf, VisibleClusters visibleClusters) {
+    Instant at = TimestampParser.read(FIELD, asOf);
+    try {
+      return picture(pointInTimeService.fleet(at)).seenBy(visibleClusters);
+    } catch (TimeOutOfRangeException beyond) {
+      throw new InvalidInputException(FIELD, beyond.reason());
+    }
+  }
+
+  /**
+   * One cluster; empty when there was none of that name.
+   *
+   * @throws InvalidInputException when it is no moment, or one of which nothing is known
+   */
+  Optional<ClusterStatus> cluster(String name, String asOf) {
+    Instant at = TimestampParser.read(FIELD, asOf);
+    try {
+      return pointInTimeService.cluster(name, at).map(PastDashboardStateService::status);
+    } catch (TimeOutOfRangeException beyond) {
+      throw new InvalidInputException(FIELD, beyond.reason());
+    }
+  }
+
+  private DashboardState picture(PastFleet fleet) {
+    return new DashboardState(
+        watches.instanceName(),
+        List.of(),
+        fleet.clusters().stream().map(PastDashboardStateService::status).toList(),
+        fleet.regions(),
+        fleet.incidents(),
+        fleet.events(),
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  /** A cluster of the past in the shape of one of the present. */
+  public static ClusterStatus status(PastCluster cluster) {
+    return new ClusterStatus(
+        cluster.id(),
+        cluster.name(),
+        cluster.term(),
+        cluster.primary(),
+        new ClusterStatus.Meaning(cluster.diagnosis(), evidence(cluster)),
+        cluster.paused(),
+        cluster.tags(),
+        cluster.since(),
+        cluster.nodes().stream().map(PastDashboardStateService::status).toList(),
+        null);
+  }
+
+  private static String evidence(PastCluster cluster) {
+    return cluster.watched()
+        ? cluster.evidence()
+        : "not monitored at that time; last seen at %s: %s"
+            .formatted(cluster.changedAt(), cluster.evidence());
+  }
+
+  private static NodeStatus status(PastNode node) {
+    SampledMetrics sampledMetrics = node.numbers();
+    return new NodeStatus(
+        node.id(),
+        node.name(),
+        node.region(),
+        node.role(),
+        node.state(),
+        node.detail(),
+        node.timeline(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        node.syncState(),
+        sampledMetrics == null || isPrimary(node) ? null : sampledMetrics.lagBytes(),
+        sampledMetrics == null || isPrimary(node) ? null : sampledMetrics.lagMs(),
+        sampledMetrics == null ? null : sampledMetrics.roundTripMs(),
+        sampledMetrics == null || sampledMetrics.roundTripMs() == null ? null : sampledMetrics.at(),
+        node.since(),
+        null);
+  }
+
+  private static boolean isPrimary(PastNode node) {
+    return node.state() == NodeState.PRIMARY;
+  }
+}

@@ -1,0 +1,25 @@
+package org.failoverdashboard.web.log;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
+import jakarta.inject.Inject;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/** Logs the unknown settings, such as misspelled names, that the launcher found. */
+@ApplicationScoped
+class UnknownSettingsLogger {
+  private static final Logger LOG = System.getLogger(UnknownSettingsLogger.class.getName());
+
+  /** A sentence a line. */
+  @Inject
+  @ConfigProperty(name = "failover.unread.settings")
+  private Optional<String> sentences;
+
+  void begin(@Observes Startup starting) {
+    sentences.stream().flatMap(String::lines).forEach(each -> LOG.log(Level.WARNING, each));
+  }
+}

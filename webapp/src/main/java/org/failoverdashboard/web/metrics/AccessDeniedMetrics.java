@@ -1,0 +1,85 @@
+package org.failoverdashboard.web.metrics;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.event.TransactionPhase;
+import jakarta.inject.Inject;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.eclipse.microprofile.metrics.Counter;
+import org.eclipse.microprofile.metrics.Metadata;
+import org.eclipse.microprofile.metrics.MetricRegistry;
+import org.eclipse.microprofile.metrics.Tag;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
+
+/** Counts denied access attempts by kind. Every counter exists from startup. */
+@ApplicationScoped
+public class AccessDeniedMetrics {
+  /** What was wrong with an attempt. */
+  enum Kind {
+    WRONG_PASSWORD,
+    LOCKED_OUT,
+    NO_RIGHT,
+    REPLAYED_TOKEN,
+    INVALID_TOKEN,
+    PROVIDER_REFUSED,
+    CROSS_ORIGIN
+  }
+
+  private static final Map<String, Kind> BY_EVENT =
+      Map.of(
+          "access.password.wrong", Kind.WRONG_PASSWORD,
+          "access.denied", Kind.NO_RIGHT,
+          "access.session.replayed", Kind.REPLAYED_TOKEN,
+          "access.provider.refused", Kind.PROVIDER_REFUSED);
+
+  private static final Metadata DENIED =
+      Metadata.builder()
+          .withName("failover_access_denied_total")
+          .withDescription("Access attempts denied since startup")
+          .build();
+
+  /** Each once: a registry looks through all it has whenever it is asked for a counter. */
+  private final Map<Kind, Counter> denied = new EnumMap<>(Kind.class);
+
+  /** For the container's proxy only. */
+  @SuppressWarnings("NullAway.Init")
+  protected AccessDeniedMetrics() {}
+
+  @Inject
+  public AccessDeniedMetrics(MetricRegistry registry) {
+    for (Kind kind : Kind.values()) {
+      Tag tag = new Tag("kind", kind.name().toLowerCase(Locale.ROOT));
+      denied.put(kind, registry.counter(DENIED, tag));
+    }
+  }
+
+  /** They are there before anything is denied. */
+  void register(@Observes Startup started) {}
+
+  void happened(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
+    Kind kind = BY_EVENT.get(event.type());
+    if (kind != null) {
+      count(kind);
+    }
+  }
+
+  /** Each of them; of events there are fewer. */
+  void refused(@Observes Rejection rejection) {
+    Kind kind =
+        switch (rejection.kind()) {
+          case LOCKED_OUT -> Kind.LOCKED_OUT;
+          case INVALID_TOKEN -> Kind.INVALID_TOKEN;
+          case CROSS_ORIGIN -> Kind.CROSS_ORIGIN;
+        };
+    count(kind);
+  }
+
+  private void count(Kind kind) {
+    Objects.requireNonNull(denied.get(kind)).inc();
+  }
+}

@@ -1,0 +1,97 @@
+package org.failoverdashboard.web.oidc;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jwt.JWTParser;
+import com.nimbusds.oauth2.sdk.id.Subject;
+import com.nimbusds.openid.connect.sdk.claims.LogoutTokenClaimsSet;
+import com.nimbusds.openid.connect.sdk.claims.SessionID;
+import jakarta.inject.Inject;
+import jakarta.servlet.annotation.WebServlet;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.text.ParseException;
+import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.access.api.SessionService.ProviderLogout;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
+import org.failoverdashboard.web.security.AuthenticationEvents;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives logout requests from the identity provider (OpenID Connect Back-Channel Logout 1.0).
+ * Only the provider's signature authenticates them. Repeated requests are harmless.
+ */
+@WebServlet("/oidc/back-channel-logout")
+public class BackChannelLogoutServlet extends HttpServlet {
+  private static final long serialVersionUID = 1;
+
+  @Inject private transient OidcConfiguration oidcConfiguration;
+  @Inject private transient SessionService sessionService;
+  @Inject private transient SignInFailureReporter refusals;
+  @Inject private transient AuthenticationEvents events;
+
+  @Override
+  protected void doPost(HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    Optional<OidcClient> ready = oidcConfiguration.ready();
+    if (ready.isEmpty()) {
+      response.sendError(HttpServletResponse.SC_NOT_FOUND);
+      return;
+    }
+    String issuer = ready.get().settings().issuer();
+    try {
+      ProviderLogout logout = read(ready.get(), request.getParameter("logout_token"));
+      sessionService.endByProviderLogout(logout).forEach(person -> recordEvent(person, issuer));
+      answer(HttpServletResponse.SC_OK, "{}", response);
+    } catch (ControlDatabaseException away) {
+      answer(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "{}", response);
+    } catch (SignInRefusedException refused) {
+      refusals.report(refused, issuer, request.getRemoteAddr());
+      answer(
+          HttpServletResponse.SC_BAD_REQUEST,
+          "{\"error\":\"invalid_request\",\"error_description\":\"The logout token is"
+              + " invalid.\"}",
+          response);
+    }
+  }
+
+  private static ProviderLogout read(OidcClient oidcClient, @Nullable String token) throws SignInRefusedException {
+    OidcProvider provider = oidcClient.provider();
+    try {
+      LogoutTokenClaimsSet claims =
+          provider.logoutTokens().validate(JWTParser.parse(String.valueOf(token)));
+      Subject subject = claims.getSubject();
+      SessionID session = claims.getSessionID();
+      return new ProviderLogout(
+          claims.getIssuer().getValue(),
+          subject == null ? null : subject.getValue(),
+          session == null ? null : session.getValue());
+    } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException forged) {
+      throw new SignInRefusedException(SignInRefusal.INVALID, "Received an invalid logout token");
+    }
+  }
+
+  private void recordEvent(String person, String issuer) {
+    events.record(
+        "access.session.ended",
+        Actor.person(person),
+        issuer + " ended a session of " + person,
+        Map.of("person", person, "issuer", issuer));
+  }
+
+  private static void answer(int status, String json, HttpServletResponse response)
+      throws IOException {
+    response.setStatus(status);
+    response.setContentType("application/json");
+    response.setHeader("Cache-Control", "no-store");
+    response.getWriter().write(json);
+  }
+}

@@ -1,0 +1,79 @@
+package org.failoverdashboard.web.oidc;
+
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.jwt.JWTParser;
+import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.openid.connect.sdk.LogoutRequest;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.net.URI;
+import java.text.ParseException;
+import java.util.Optional;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
+import org.failoverdashboard.web.problem.PlainPage;
+import org.failoverdashboard.web.security.RequestIdentity;
+import org.jspecify.annotations.Nullable;
+
+/** Signs a user out at the identity provider (OpenID Connect RP-Initiated Logout 1.0). */
+@ApplicationScoped
+public class OidcSignOut {
+  private static final System.Logger LOG = System.getLogger(OidcSignOut.class.getName());
+
+  /**
+   * The longest ID token sent as a hint. Tokens grow with the user's groups, and Keycloak accepts
+   * URLs of up to 4,096 characters. Without a hint the provider asks the user to confirm
+   * (RP-Initiated Logout 1.0, 2).
+   */
+  private static final int LONGEST_HINT = 3_000;
+
+  @Inject private OidcConfiguration oidcConfiguration;
+  @Inject private SessionService sessionService;
+
+  /**
+   * Returns the provider's logout URL; call it before ending the local session. Returns empty for a
+   * non-OIDC session or while the provider is unavailable.
+   */
+  public Optional<URI> logoutUri(HttpServletRequest request) {
+    Optional<String> token =
+        RequestIdentity.in(request).map(Identity::session).flatMap(sessionService::idToken);
+    return token.isEmpty()
+        ? Optional.empty()
+        : oidcConfiguration.ready().flatMap(oidcClient -> logoutUri(oidcClient, token.get(), request));
+  }
+
+  private static Optional<URI> logoutUri(OidcClient oidcClient, String token, HttpServletRequest request) {
+    try {
+      return logoutUri(oidcClient, token, oidcClient.address("/login.xhtml", request));
+    } catch (SignInRefusedException | ParseException away) {
+      LOG.log(
+          System.Logger.Level.WARNING, "Cannot sign the user out at the identity provider", away);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * @param token the session's ID token
+   * @param back the redirect URL after logout
+   */
+  static Optional<URI> logoutUri(OidcClient oidcClient, String token, URI back)
+      throws SignInRefusedException, ParseException {
+    ClientID client = new ClientID(oidcClient.settings().client());
+    @Nullable JWT shown = token.length() > LONGEST_HINT ? null : JWTParser.parse(token);
+    return oidcClient
+        .provider()
+        .endSession()
+        .map(end -> new LogoutRequest(end, shown, null, client, back, null, null).toURI());
+  }
+
+  /** Responds with a page that forwards the browser to the logout URL. */
+  public void redirect(URI there, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    PlainPage.refreshTo(there.toString(), "Sign out at the identity provider", request, response);
+  }
+}

@@ -1,0 +1,97 @@
+package org.failoverdashboard.web.page;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.context.FacesContext;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.util.Objects;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserForm;
+import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.access.PermissionHolders;
+
+/** Backing bean of the form that creates or edits a user. */
+@Named("personPage")
+@RequestScoped
+public class AccessUserPage {
+  private static final String LIST = "/access";
+
+  @Inject private UserService userService;
+  @Inject private Caller caller;
+  @Inject private SubmittedForm form;
+  @Inject private PermissionHolders holders;
+  private String name = "";
+  private boolean configured;
+  private String provider = "";
+
+  @PostConstruct
+  void begin() {
+    name = InventoryPage.requestAttribute("subject");
+    userService.find(name).ifPresent(this::show);
+  }
+
+  private void show(User user) {
+    configured = user.configured();
+    provider = Objects.requireNonNullElse(user.provider(), "");
+    if (!FacesContext.getCurrentInstance().isPostback()) {
+      form.getValues().put("grants", String.join(", ", user.grants()));
+      form.getValues().put("disabled", user.disabled());
+    }
+  }
+
+  /** Returns the username, or an empty string for a new user. */
+  public String getName() {
+    return name;
+  }
+
+  /** Returns whether the user is defined in the configuration and is therefore read-only. */
+  public boolean isConfigured() {
+    return configured;
+  }
+
+  /** Returns the user's identity provider, or an empty string for a local user. */
+  public String getProvider() {
+    return provider;
+  }
+
+  public void save() {
+    if (!form.validateGrants(holders)) {
+      return;
+    }
+    done(() -> {
+      if (name.isEmpty()) {
+        userService.create(read("name", "password", "grants"), caller.actor());
+      } else {
+        userService.update(name, changes(), caller.actor());
+      }
+    });
+  }
+
+  private UserForm changes() {
+    return provider.isEmpty() ? read("password", "grants", "disabled") : read("disabled");
+  }
+
+  public void signOut() {
+    done(() -> userService.signOutEverywhere(name, caller.actor()));
+  }
+
+  public void delete() {
+    if (!name.equals(form.text("confirm"))) {
+      form.addError("confirm", "must be " + name + " to confirm the deletion");
+      return;
+    }
+    done(() -> userService.delete(name, caller.actor()));
+  }
+
+  private void done(Runnable edit) {
+    if (form.tryEdit(edit)) {
+      InventoryPage.redirect(LIST);
+    }
+  }
+
+  private UserForm read(String... fields) {
+    return form.read(UserForm.class, fields);
+  }
+}

@@ -1,0 +1,78 @@
+package org.failoverdashboard.web.page;
+
+import jakarta.inject.Inject;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.annotation.WebServlet;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Set;
+import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
+
+/**
+ * Routes readable URLs such as {@code /clusters/orders} to their views. An unknown resource gets a
+ * 404 page with an explanation.
+ */
+@WebServlet(
+    urlPatterns = {
+      "/clusters/*",
+      "/regions/*",
+      "/moves/*",
+      "/incidents/*",
+      "/readiness",
+      "/alerts",
+      "/simulate",
+      "/audit",
+      "/errors"
+    })
+public class DashboardPageServlet extends HttpServlet {
+  private static final long serialVersionUID = 1;
+  private static final String REPORT = "/report";
+
+  /** Collection URLs that redirect to the overview. */
+  private static final Set<String> ON_OVERVIEW = Set.of("/clusters", "/regions", "/moves");
+
+  @Inject private transient PageResolver pageResolver;
+
+  @Override
+  protected void doGet(HttpServletRequest request, HttpServletResponse response)
+      throws ServletException, IOException {
+    String name = request.getPathInfo() == null ? "" : request.getPathInfo().substring(1);
+    String kind = request.getServletPath();
+    if (name.isEmpty() && ON_OVERVIEW.contains(kind)) {
+      response.sendRedirect(request.getContextPath() + "/");
+      return;
+    }
+    subject(kind, name).show(request, response);
+  }
+
+  /** Accepts POST because every page contains the sign-out form. */
+  @Override
+  protected void doPost(HttpServletRequest request, HttpServletResponse response)
+      throws ServletException, IOException {
+    doGet(request, response);
+  }
+
+  private ResolvedPage subject(String kind, String name) {
+    return switch (kind) {
+      case "/clusters" -> pageResolver.cluster(name);
+      case "/regions" -> pageResolver.region(name);
+      case "/moves" -> pageResolver.move(name);
+      case "/readiness" -> ResolvedPage.of("/readiness.xhtml", "");
+      case "/alerts" -> ResolvedPage.of("/alerts.xhtml", "");
+      case "/simulate" -> ResolvedPage.of("/simulate.xhtml", "");
+      case "/audit" -> ResolvedPage.of("/audit.xhtml", "");
+      case "/errors" -> ResolvedPage.of("/errors.xhtml", "");
+      default -> name.isEmpty() ? ResolvedPage.of("/incidents.xhtml", "") : incident(name);
+    };
+  }
+
+  private ResolvedPage incident(String name) {
+    return name.endsWith(REPORT)
+        ? pageResolver
+            .incident(name.substring(0, name.length() - REPORT.length()))
+            .at("/incident-report.xhtml")
+        : pageResolver.incident(name);
+  }
+}

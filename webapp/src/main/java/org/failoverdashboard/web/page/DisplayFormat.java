@@ -1,0 +1,136 @@
+package org.failoverdashboard.web.page;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Named;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Formats numbers, times and incident headlines for server-rendered pages. */
+@Named("words")
+@ApplicationScoped
+public class DisplayFormat {
+  private static final String NONE = "–";
+  private static final int MANY_MS = 10_000;
+  private static final String NARROW_SPACE = "\u202f";
+  private static final DateTimeFormatter UTC =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /** Labels of stored constants whose names differ from the terms on the live pages. */
+  private static final Map<String, String> LABELS =
+      Map.of(
+          "PRIMARY_DEAD",
+          "Primary down",
+          "RUNNING",
+          "Active",
+          "ORDERED",
+          "Requested",
+          "QUIESCED",
+          "Writes stopped",
+          "PUBLISHED",
+          "Routing updated",
+          "CUT",
+          "Detach",
+          "LIFT",
+          "Unfence",
+          "PROVE",
+          "Verify");
+
+  /** Encodes text as a URL path segment. */
+  public String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  public String utc(@Nullable Instant at) {
+    return at == null ? NONE : UTC.format(at);
+  }
+
+  /** Formats milliseconds, switching to larger units from 10 s: 2 480 ms, 12.5 s. */
+  public String millis(@Nullable Number ms) {
+    if (ms == null) {
+      return NONE;
+    }
+    return ms.doubleValue() >= MANY_MS
+        ? UnitFormat.time(Duration.ofMillis(Math.round(ms.doubleValue())))
+        : String.format(Locale.ROOT, "%,d ms", Math.round(ms.doubleValue()))
+            .replace(",", NARROW_SPACE);
+  }
+
+  /** 1 kB is 1024 bytes, as in PostgreSQL. */
+  public String bytes(@Nullable Number bytes) {
+    return bytes == null ? NONE : UnitFormat.bytes(bytes.longValue());
+  }
+
+  /** Formats the data loss. If loss could not be ruled out, the amount is a lower bound. */
+  public String rpo(Incident incident) {
+    Long lost = incident.rpoBytes();
+    if (Boolean.FALSE.equals(incident.lossExcluded())) {
+      return lost == null || lost == 0 ? "loss possible" : "at least " + bytes(lost);
+    }
+    return lost == null && incident.newPrimary() != null ? "unknown" : bytes(lost);
+  }
+
+  /** Returns an incident's headline. It says "Failover" only if the primary changed. */
+  public String headline(Incident incident) {
+    String from = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();
+    String of = " of cluster " + incident.cluster() + ": " + from;
+    if (incident.newPrimary() != null) {
+      return constant(incident.kind()) + of + " → " + incident.newPrimary();
+    }
+    return switch (incident.kind()) {
+      case SWITCHOVER, DRILL -> constant(incident.kind()) + of + " remains the primary";
+      case STALL -> "Write stall" + of + " could not complete writes";
+      case FAILOVER -> {
+        if (incident.state() == Incident.State.RECOVERED) {
+          yield "False alarm" + of + " was suspected of failure; nothing was changed";
+        }
+        yield isLost(incident)
+            ? "Outage" + of + " failed and no standby was promoted"
+            : "Suspected failure"
+                + of
+                + " is unavailable to this instance; the failure is not confirmed";
+      }
+    };
+  }
+
+  /**
+   * Until confirmed, the primary may only be out of connections or unreachable from one instance.
+   */
+  private static boolean isLost(Incident incident) {
+    return incident.phases().stream()
+        .map(Incident.Phase::phase)
+        .anyMatch(phase -> phase == IncidentPhase.CONFIRMED || phase == IncidentPhase.BLOCKED);
+  }
+
+  /** Formats the duration between two instants: 3 min 20 s. */
+  public String lasting(@Nullable Instant from, @Nullable Instant to) {
+    if (from == null || to == null) {
+      return NONE;
+    }
+    return UnitFormat.time(Duration.between(from, to));
+  }
+
+  public String list(List<String> names) {
+    return names.isEmpty() ? NONE : String.join(", ", names);
+  }
+
+  /** STREAMING_AGAIN as "Streaming again". */
+  public String constant(@Nullable Object constant) {
+    String text = String.valueOf(constant).toLowerCase(Locale.ROOT).replace('_', ' ');
+    return constant == null || text.isEmpty()
+        ? NONE
+        : LABELS.getOrDefault(
+            constant.toString(), text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1));
+  }
+}

@@ -1,0 +1,178 @@
+package org.failoverdashboard.web.problem;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import jakarta.ws.rs.WebApplicationException;
+import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.events.UnknownStreamException;
+import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.jspecify.annotations.Nullable;
+
+/** Maps exceptions to problem documents. */
+public final class ProblemFactory {
+  private static final int UNAVAILABLE = 503;
+  private static final int DEEPEST = 20;
+
+  /**
+   * Connection exceptions, insufficient resources, operator intervention, system errors: PostgreSQL
+   * manual, appendix A, "PostgreSQL Error Codes".
+   */
+  private static final Set<String> UNAVAILABLE_CLASSES = Set.of("08", "53", "57", "58");
+
+  private ProblemFactory() {}
+
+  /** Returns the problem, or empty for an internal error. */
+  public static Optional<Problem> of(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    return switch (failure) {
+      case InvalidInputException invalid -> Optional.of(invalid(invalid.violations()));
+      case JsonProcessingException unreadable ->
+          Optional.of(invalid(List.of(ParseErrors.explain(unreadable))));
+      case InventoryConflictException conflict -> Optional.of(conflict(conflict.violation()));
+      case NotInInventoryException _ ->
+          Optional.of(Problem.of("not-found", 404, "Not found", message));
+      case UnknownIncidentException _ ->
+          Optional.of(Problem.of("not-found", 404, "Not found", message));
+      case UnknownStreamException _ ->
+          Optional.of(Problem.of("not-found", 404, "Not found", message));
+      case StaleVersionException _ ->
+          Optional.of(Problem.of("changed-meanwhile", 412, "Version conflict", message));
+      case VersionRequiredException _ ->
+          Optional.of(Problem.of("version-required", 428, "If-Match header required", message));
+      case TooManyAttemptsException _ -> Optional.of(tooMany(message));
+      case MissingSecretException _ ->
+          Optional.of(Problem.of("missing-secret", 409, "A secret is missing", message));
+      case ControlDatabaseException _ -> Optional.of(unavailable(message));
+      case HistoryUnavailableException _ -> Optional.of(unavailable(message));
+      case WebApplicationException web -> ofCause(web).or(() -> Optional.of(refusedByRest(web)));
+      default ->
+          isDatabaseUnavailable(failure)
+              ? Optional.of(unavailable("The control database is unavailable. Try again later."))
+              : Optional.empty();
+    };
+  }
+
+  /** Returns a problem if any cause shows that the control database is unavailable. */
+  static Optional<Problem> ifUnavailable(Throwable failure) {
+    @Nullable Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
+      Optional<Problem> problem = of(cause);
+      if (problem.isPresent() && problem.get().status() == UNAVAILABLE) {
+        return problem;
+      }
+      cause = cause.getCause();
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the problem for a throttled request. */
+  public static Problem tooMany(String detail) {
+    return Problem.of(
+        "too-many-requests", 429, "Too many requests or failed sign-in attempts", detail);
+  }
+
+  /** Returns the problem for a completed request whose events are not durable. */
+  public static Problem notRecorded() {
+    return Problem.of(
+        "not-recorded",
+        503,
+        "Completed, but not yet recorded durably",
+        "The request was executed, but its events could not be written to the control"
+            + " database or the disk journal. Check the current state before you repeat the"
+            + " request.");
+  }
+
+  /** What was thrown while a body was read comes wrapped. */
+  private static Optional<Problem> ofCause(WebApplicationException failure) {
+    return Optional.ofNullable(failure.getCause()).flatMap(ProblemFactory::of);
+  }
+
+  private static Problem invalid(List<Violation> violations) {
+    String detail =
+        violations.size() == 1
+            ? (violations.getFirst().field() + " " + violations.getFirst().reason()).strip()
+            : violations.size() + " fields are invalid. Nothing was changed.";
+    return Problem.of("invalid-input", 400, "Invalid input", detail).with(violations);
+  }
+
+  private static Problem conflict(Violation violation) {
+    Problem problem =
+        Problem.of("conflict", 409, "Conflict with the current state", violation.reason());
+    return violation.field().isEmpty() ? problem : problem.with(List.of(violation));
+  }
+
+  private static Problem unavailable(String detail) {
+    return Problem.of(
+        "control-database-unavailable", UNAVAILABLE, "The control database is not available", detail);
+  }
+
+  /** What REST itself refuses: addresses, methods, media types, sizes. */
+  private static Problem refusedByRest(WebApplicationException failure) {
+    int status = failure.getResponse().getStatus();
+    String title = failure.getResponse().getStatusInfo().getReasonPhrase();
+    String kind = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    return Problem.of(kind, status, title, advice(status).orElse(message(failure)));
+  }
+
+  private static Optional<String> advice(int status) {
+    return switch (status) {
+      case 405 ->
+          Optional.of(
+              "This URL does not support the method. The Allow header lists the supported"
+                  + " methods.");
+      case 406 ->
+          Optional.of(
+              "The response is not available in any media type listed in the Accept header.");
+      case 415 ->
+          Optional.of(
+              "The media type of the body is not supported. Send Content-Type:"
+                  + " application/json. An inventory can also be application/yaml, and a"
+                  + " server list text/csv.");
+      default -> Optional.empty();
+    };
+  }
+
+  /**
+   * Returns the resource's message, replacing framework text such as {@code HTTP 404 Not Found}.
+   */
+  private static String message(WebApplicationException failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean forPeople = !message.startsWith("HTTP ") && !message.startsWith("RESTEASY");
+    return forPeople
+        ? message
+        : "This request cannot be served. See /openapi/ui for the available operations.";
+  }
+
+  /** Distinguishes an unavailable control database from a statement error. */
+  public static boolean isDatabaseUnavailable(Throwable failure) {
+    @Nullable Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
+      if (cause instanceof SQLException sql) {
+        return isDatabaseUnavailable(sql);
+      }
+      cause = cause.getCause();
+    }
+    return false;
+  }
+
+  private static boolean isDatabaseUnavailable(SQLException failure) {
+    String state = failure.getSQLState();
+    return failure instanceof SQLTransientException
+        || failure instanceof SQLRecoverableException
+        || state == null
+        || state.length() >= 2 && UNAVAILABLE_CLASSES.contains(state.substring(0, 2));
+  }
+}

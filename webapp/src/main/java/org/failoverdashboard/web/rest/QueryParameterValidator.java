@@ -1,0 +1,93 @@
+package org.failoverdashboard.web.rest;
+
+import jakarta.annotation.Priority;
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.Priorities;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.container.ResourceInfo;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.ext.Provider;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects unknown query parameters and malformed boolean or integer values. JAX-RS would execute a
+ * request with {@code dryrun=true} or {@code dry_run=yes}, and return 404 for a malformed number
+ * (Jakarta RESTful Web Services 3.1, 3.2).
+ */
+@Provider
+@Priority(Priorities.USER)
+public class QueryParameterValidator implements ContainerRequestFilter {
+  /** The parameters of each method of a resource with their types, found by reflection once. */
+  private static final Map<Method, Map<String, Class<?>>> KNOWN = new ConcurrentHashMap<>();
+
+  @Context private ResourceInfo resource;
+
+  @Override
+  public void filter(ContainerRequestContext context) {
+    Map<String, Class<?>> known =
+        KNOWN.computeIfAbsent(resource.getResourceMethod(), QueryParameterValidator::of);
+    List<Violation> violations = wrong(known, context.getUriInfo().getQueryParameters());
+    InvalidInputException.throwIfAny(violations);
+  }
+
+  static List<Violation> wrong(Map<String, Class<?>> known, Map<String, List<String>> query) {
+    List<Violation> violations = new ArrayList<>();
+    query.forEach((name, values) -> {
+      String wrong = wrong(known, name, values);
+      if (wrong != null) {
+        violations.add(new Violation(name, wrong));
+      }
+    });
+    return violations;
+  }
+
+  private static @Nullable String wrong(
+      Map<String, Class<?>> known, String name, List<String> values) {
+    Class<?> type = known.get(name);
+    if (type == null) {
+      return known.isEmpty()
+          ? "is not a known parameter; this URL accepts no parameters"
+          : "is not a known parameter; valid parameters: " + String.join(", ", known.keySet());
+    }
+    if (type == boolean.class) {
+      return unlike("(?i)true|false", "true or false", values);
+    }
+    return type == Integer.class
+        ? unlike("[-+]?[0-9]{1,9}", "a whole number of at most 9 digits", values)
+        : null;
+  }
+
+  private static @Nullable String unlike(String pattern, String words, List<String> values) {
+    return values.stream().allMatch(value -> value.matches(pattern))
+        ? null
+        : "must be %s, was %s".formatted(words, String.join(", ", values));
+  }
+
+  static Map<String, Class<?>> of(Method method) {
+    Map<String, Class<?>> known = new TreeMap<>();
+    for (Parameter parameter : method.getParameters()) {
+      QueryParam named = parameter.getAnnotation(QueryParam.class);
+      if (named != null) {
+        known.put(named.value(), parameter.getType());
+      } else if (parameter.isAnnotationPresent(BeanParam.class)) {
+        Stream.of(parameter.getType().getDeclaredFields())
+            .filter(field -> field.isAnnotationPresent(QueryParam.class))
+            .forEach(
+                field -> known.put(field.getAnnotation(QueryParam.class).value(), field.getType()));
+      }
+    }
+    return known;
+  }
+}

@@ -1,0 +1,33 @@
+package org.failoverdashboard.web.rest;
+
+import jakarta.inject.Inject;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerResponseContext;
+import jakarta.ws.rs.container.ContainerResponseFilter;
+import jakarta.ws.rs.ext.Provider;
+import org.failoverdashboard.history.api.incidents.HistoryReadSource;
+import org.failoverdashboard.history.api.incidents.HistoryReadSource.ReadSourceStatus;
+
+/**
+ * Adds a response header with the data source and its lag: {@code Failover-Read-From: replica;
+ * behind-ms=240} or {@code primary}. It is omitted if no replica is configured.
+ */
+@Provider
+@ReplicaReadable
+public class ReadSourceHeaderFilter implements ContainerResponseFilter {
+  static final String NAME = "Failover-Read-From";
+
+  @Inject private HistoryReadSource source;
+
+  @Override
+  public void filter(ContainerRequestContext request, ContainerResponseContext response) {
+    source.current().ifPresent(readSourceStatus -> response.getHeaders().putSingle(NAME, text(readSourceStatus)));
+  }
+
+  static String text(ReadSourceStatus readSourceStatus) {
+    if (!readSourceStatus.replica()) {
+      return "primary";
+    }
+    return readSourceStatus.behind() == null ? "replica" : "replica; behind-ms=" + readSourceStatus.behind().toMillis();
+  }
+}

@@ -1,0 +1,36 @@
+package org.failoverdashboard.web.rest;
+
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+
+/** Parses and validates ISO-8601 timestamps in requests. */
+public final class TimestampParser {
+  private static final Instant LATEST = Instant.parse("2200-01-01T00:00:00Z");
+
+  private TimestampParser() {}
+
+  /** Empty for anything but a moment between 1970 and 2200. */
+  public static Optional<Instant> parse(String text) {
+    try {
+      Instant at = OffsetDateTime.parse(text).toInstant();
+      return at.isAfter(Instant.EPOCH) && at.isBefore(LATEST) ? Optional.of(at) : Optional.empty();
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * @throws InvalidInputException naming that field, when the text is no moment
+   */
+  public static Instant read(String field, String text) {
+    return parse(text).orElseThrow(() -> new InvalidInputException(field, errorMessage(text)));
+  }
+
+  /** What is wrong with a text that is none. */
+  public static String errorMessage(String text) {
+    return "must be a time between 1970 and 2200 such as 2026-11-24T12:00:00Z, was " + text;
+  }
+}

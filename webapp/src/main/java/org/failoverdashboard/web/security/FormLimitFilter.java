@@ -1,0 +1,147 @@
+package org.failoverdashboard.web.security;
+
+import jakarta.inject.Inject;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpFilter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.web.problem.Problem;
+import org.failoverdashboard.web.problem.ProblemWriter;
+import org.failoverdashboard.web.problem.ProblemFactory;
+
+/**
+ * Limits the size of form submissions and the number that are read concurrently. The container
+ * reads a whole form on the first parameter access and blocks a thread meanwhile, so slow clients
+ * could occupy all threads. This filter therefore reads each form first.
+ */
+public class FormLimitFilter extends HttpFilter {
+  private static final long serialVersionUID = 1;
+  private static final int MOST = 12;
+  private static final int MOST_OF_ONE = 6;
+  private static final int TOO_MANY = 429;
+
+  private static final Problem UNREADABLE =
+      Problem.of(
+          "invalid-input",
+          HttpServletResponse.SC_BAD_REQUEST,
+          "Invalid input",
+          "The form data is not correctly URL-encoded.");
+
+  /** In bytes: a name, a password and what Faces adds. */
+  private static final long MAX_ANONYMOUS_BYTES = 64L << 10;
+
+  /** In bytes: an inventory of 1 MiB, where encoding may triple each character. */
+  private static final long MAX_AUTHENTICATED_BYTES = 4L << 20;
+
+  private static final String FORM = "application/x-www-form-urlencoded";
+  private static final String PARTS = "multipart/";
+  private static final Problem ENDLESS =
+      Problem.of(
+          "length-required",
+          HttpServletResponse.SC_LENGTH_REQUIRED,
+          "Length Required",
+          "A form submission requires a Content-Length header.");
+  private static final Problem PACKED =
+      Problem.of(
+          "unsupported-media-type",
+          HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE,
+          "Unsupported Media Type",
+          "Send the form as " + FORM + ", uncompressed and without files.");
+
+  private final transient ConcurrencyLimiter strangers = new ConcurrencyLimiter(MOST, MOST_OF_ONE);
+  private final transient ConcurrencyLimiter people = new ConcurrencyLimiter(MOST, MOST_OF_ONE);
+  @Inject private transient ProblemWriter problems;
+
+  @Override
+  protected void doFilter(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    Optional<Problem> refusal = isForm(request) ? read(request) : Optional.empty();
+    if (refusal.isEmpty()) {
+      chain.doFilter(request, response);
+      return;
+    }
+    if (refusal.get().status() == TOO_MANY) {
+      response.setHeader("Retry-After", "1");
+    }
+    // Otherwise the server would wait for the rest of the body to reach the next request.
+    response.setHeader("Connection", "close");
+    problems.writeNegotiated(refusal.get(), request, response);
+  }
+
+  /** Reads the form; returns the error if it is rejected. */
+  private Optional<Problem> read(HttpServletRequest request) throws IOException {
+    Optional<Identity> who = RequestIdentity.in(request);
+    Optional<Problem> refusal = refusal(request, who.isPresent());
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    return who.isPresent()
+        ? read(request, people, who.get().principal())
+        : read(request, strangers, request.getRemoteAddr());
+  }
+
+  private static Optional<Problem> read(
+      HttpServletRequest request, ConcurrencyLimiter concurrencyLimiter, String sender) throws IOException {
+    if (!concurrencyLimiter.tryAcquire(sender)) {
+      return Optional.of(ProblemFactory.tooMany("Too many form submissions are in progress. Try again."));
+    }
+    try {
+      if (request.getCharacterEncoding() == null) {
+        request.setCharacterEncoding(StandardCharsets.UTF_8.name());
+      }
+      Objects.requireNonNull(request.getParameterMap());
+      return Optional.empty();
+    } catch (IllegalArgumentException undecodable) {
+      return Optional.of(UNREADABLE);
+    } finally {
+      concurrencyLimiter.release(sender);
+    }
+  }
+
+  /** Ignores the case of the method, as the container does. */
+  private static boolean isForm(HttpServletRequest request) {
+    String type = type(request);
+    return request.getMethod().equalsIgnoreCase("POST")
+        && (type.startsWith(FORM) || type.startsWith(PARTS));
+  }
+
+  /**
+   * Checks the headers. The container allocates the declared length up front, and has no limit for
+   * chunked or compressed bodies.
+   *
+   * @param known whether the sender is authenticated
+   * @return empty if the form may be read
+   */
+  private static Optional<Problem> refusal(HttpServletRequest form, boolean known) {
+    if (type(form).startsWith(PARTS) || form.getHeader("Content-Encoding") != null) {
+      return Optional.of(PACKED);
+    }
+    long length = form.getContentLengthLong();
+    if (length < 0 || form.getHeader("Transfer-Encoding") != null) {
+      return Optional.of(ENDLESS);
+    }
+    long most = known ? MAX_AUTHENTICATED_BYTES : MAX_ANONYMOUS_BYTES;
+    return length > most ? Optional.of(tooLarge(most)) : Optional.empty();
+  }
+
+  private static Problem tooLarge(long most) {
+    return Problem.of(
+        "request-entity-too-large",
+        HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE,
+        "Request Entity Too Large",
+        "The form is larger than " + most + " bytes.");
+  }
+
+  private static String type(HttpServletRequest request) {
+    String type = request.getContentType();
+    return type == null ? "" : type.strip().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,131 @@
+package org.failoverdashboard.web.start;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.Resource;
+import jakarta.ejb.ConcurrencyManagement;
+import jakarta.ejb.ConcurrencyManagementType;
+import jakarta.ejb.Singleton;
+import jakarta.ejb.Startup;
+import jakarta.ejb.Timeout;
+import jakarta.ejb.TimerConfig;
+import jakarta.ejb.TimerService;
+import jakarta.ejb.TransactionAttribute;
+import jakarta.ejb.TransactionAttributeType;
+import jakarta.inject.Inject;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.sql.DataSource;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.postgres.Sql;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Discards pooled connections when the control database fails over. Connections survive a DNS or
+ * proxy change, so two instances could otherwise become leader on different servers. Every few
+ * seconds, a new connection checks whether the timeline has changed.
+ */
+@Singleton
+@Startup
+@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
+@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
+public class ControlDatabaseFailoverDetector {
+  private static final Logger LOG = System.getLogger(ControlDatabaseFailoverDetector.class.getName());
+
+  /**
+   * Reads the timeline from the WAL file name, which needs no privilege but works only on a
+   * primary. A promotion changes it; a restart does not (PostgreSQL manual, 9.28.3 and 26.3.6).
+   */
+  private static final String TIMELINE =
+      """
+      select case when not pg_is_in_recovery()
+                  then left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) end
+      """;
+
+  /** What {@code control-database.xml} has Liberty empty its pool for. */
+  private static final String STALE = "25006";
+
+  private static final String GIVE_UP =
+      "do $$ begin raise sqlstate '%s' using message = 'the control database has moved'; end $$"
+          .formatted(STALE);
+
+  @Resource(lookup = "jdbc/control", shareable = false)
+  private DataSource pool;
+
+  @Resource(lookup = "jdbc/control-unpooled", shareable = false)
+  private DataSource unpooled;
+
+  @Inject
+  @ConfigProperty(name = "failover.db.address.check.seconds", defaultValue = "5")
+  private int seconds;
+
+  @Inject private ControlDatabase database;
+  @Resource private TimerService timers;
+
+  /**
+   * The last known timeline. The pool is not queried again, because one connection does not
+   * represent the others.
+   */
+  private volatile @Nullable String known;
+
+  private volatile boolean failing;
+
+  @PostConstruct
+  void start() {
+    if (seconds > 0) {
+      timers.createIntervalTimer(0, seconds * 1_000L, new TimerConfig("address", false));
+    }
+  }
+
+  @Timeout
+  void check() {
+    if (!database.migrated()) {
+      return;
+    }
+    try {
+      String before = known == null ? timeline(pool) : known;
+      String now = timeline(unpooled);
+      if (now != null && !now.equals(before)) {
+        giveUpSessions();
+        LOG.log(
+            Level.WARNING,
+            "The control database has failed over: its address now points to a server"
+                + " on timeline {0}. All connections to the previous server were discarded."
+                + " Make sure that it is stopped.",
+            Long.toString(Long.parseLong(now, 16)));
+      }
+      known = now == null ? before : now;
+      failing = false;
+    } catch (SQLException failure) {
+      if (!failing) {
+        LOG.log(
+            Level.WARNING,
+            "Cannot check the timeline of the control database with a new connection: {0}",
+            failure.getMessage());
+      }
+      failing = true;
+    }
+  }
+
+  private static @Nullable String timeline(DataSource server) throws SQLException {
+    try (Connection connection = server.getConnection();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(TIMELINE)) {
+      return row.next() ? row.getString(1) : null;
+    }
+  }
+
+  private void giveUpSessions() throws SQLException {
+    try {
+      Sql.execute(pool, GIVE_UP);
+    } catch (SQLException refused) {
+      if (!STALE.equals(refused.getSQLState())) {
+        throw refused;
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package org.failoverdashboard.web.start;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maintains a marker file from which {@code LibertyServer} selects the JVM tuning at the next
+ * start. The JIT compilers must be chosen before the inventory can be read.
+ */
+@ApplicationScoped
+class FleetSizeMarker {
+  private static final Logger LOG = System.getLogger(FleetSizeMarker.class.getName());
+
+  /** Without the second compiler so many take about half a core (docs/performance.md). */
+  static final int MOST_SMALL = 50;
+
+  private final Path file;
+  private final boolean tunedSmall;
+
+  /** The last value written to the file. It avoids a write on every inventory change. */
+  private @Nullable Boolean small;
+
+  /** Liberty names its directory, and {@code small-fleet.options} says that it was read. */
+  FleetSizeMarker() {
+    this(System.getProperty("server.output.dir"), Boolean.getBoolean("failover.tuned.small"));
+  }
+
+  FleetSizeMarker(String directory, boolean tunedSmall) {
+    this.file = Path.of(directory, "small-fleet");
+    this.tunedSmall = tunedSmall;
+  }
+
+  synchronized void changed(@Observes InventoryChanged changed, Inventory inventory) {
+    counted(inventory.clusters().stream().mapToInt(cluster -> cluster.nodes().size()).sum());
+  }
+
+  void counted(int servers) {
+    boolean few = servers <= MOST_SMALL;
+    if (small != null && small == few) {
+      return;
+    }
+    small = few;
+    if (tunedSmall && !few) {
+      LOG.log(
+          Level.WARNING,
+          "{0} servers are monitored, but this instance is tuned for up to {1}. Restart"
+              + " it to reduce CPU usage. A restart has no effect if FAILOVER_TUNING is"
+              + " small.",
+          servers,
+          MOST_SMALL);
+    }
+    try {
+      if (few) {
+        Files.writeString(file, "At most " + MOST_SMALL + " servers are monitored.\n");
+      } else {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException failed) {
+      LOG.log(
+          Level.WARNING,
+          "Cannot record the fleet size. The next start may use the wrong JVM tuning.",
+          failed);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package org.failoverdashboard.web.webhook;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Set;
+import javax.net.ssl.SSLContext;
+import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.history.api.events.EventSubscriptions;
+import org.failoverdashboard.web.rest.EventItem;
+import org.jspecify.annotations.Nullable;
+
+/** Posts events to an external webhook in their REST representation. */
+final class EventWebhook implements EventSubscriptions.Subscriber {
+  private static final Logger LOG = System.getLogger(EventWebhook.class.getName());
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int OK = 200;
+  private static final int REDIRECTED = 300;
+
+  /** Bad request, too large, cannot be processed: sent again, it would be refused again. */
+  private static final Set<Integer> REFUSED = Set.of(400, 413, 422);
+
+  private final HttpClient http;
+  private final URI address;
+  private final @Nullable String authorization;
+  private final ObjectMapper json;
+
+  /**
+   * @param authorization the header by which that system knows this one; null for none
+   * @param tls whose certificates count
+   */
+  EventWebhook(URI address, @Nullable String authorization, SSLContext tls, ObjectMapper json) {
+    this.http = HttpClient.newBuilder().connectTimeout(TIMEOUT).sslContext(tls).build();
+    this.address = address;
+    this.authorization = authorization;
+    this.json = json;
+  }
+
+  @Override
+  public boolean accept(RecordedEvent event) {
+    try {
+      int status = http.send(request(event), BodyHandlers.discarding()).statusCode();
+      if (REFUSED.contains(status)) {
+        LOG.log(
+            Level.ERROR,
+            "The webhook rejected event {0} ({1}) with status {2}. The event is"
+                + " skipped. To notify users, add a channel on the Alerts page.",
+            event.event().id(),
+            event.event().type(),
+            status);
+        return true;
+      }
+      return status >= OK && status < REDIRECTED || later("HTTP status " + status);
+    } catch (IOException e) {
+      return later(e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private HttpRequest request(RecordedEvent event) throws JsonProcessingException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(address)
+            .timeout(TIMEOUT)
+            .header("Content-Type", "application/json")
+            // The same event may come twice.
+            .header("Idempotency-Key", event.event().id().toString())
+            .POST(BodyPublishers.ofString(json.writeValueAsString(EventItem.of(event))));
+    if (authorization != null) {
+      request.header("Authorization", authorization);
+    }
+    return request.build();
+  }
+
+  private static boolean later(String why) {
+    LOG.log(Level.WARNING, "Webhook delivery failed and will be retried: {0}", why);
+    return false;
+  }
+}

@@ -1,0 +1,70 @@
+package org.failoverdashboard.web.yaml;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.CodingErrorAction;
+import java.util.regex.Pattern;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+
+/**
+ * Reads a document as editors and spreadsheets save them: UTF-8 or UTF-16, with a byte-order mark
+ * or without. What is neither is refused with its line, since a guess could change a password.
+ */
+public final class DocumentDecoder {
+  private static final char MARK = '\uFEFF';
+  private static final Pattern FENCE = Pattern.compile("(?m)^[ \\t]*```[ \\t\\w]*$");
+
+  private DocumentDecoder() {}
+
+  /**
+   * @throws InvalidInputException when a byte belongs to no character
+   */
+  public static String of(byte[] document) {
+    CharsetDecoder decoder =
+        encoding(document)
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPORT)
+            .onUnmappableCharacter(CodingErrorAction.REPORT);
+    CharBuffer text = CharBuffer.allocate(document.length + 1);
+    CoderResult end = decoder.decode(ByteBuffer.wrap(document), text, true);
+    text.flip();
+    if (end.isError()) {
+      long line = text.toString().lines().count() + (endsLine(text) ? 1 : 0);
+      throw new InvalidInputException(
+          "",
+          "(line "
+              + Math.max(1, line)
+              + ") contains a character that is not valid UTF-8; save the document as UTF-8");
+    }
+    boolean marked = !text.isEmpty() && text.charAt(0) == MARK;
+    return unfenced(text.subSequence(marked ? 1 : 0, text.length()).toString());
+  }
+
+  /**
+   * Without the marks around a block of code, from where it was copied; lines keep their numbers.
+   */
+  public static String unfenced(String text) {
+    return text.stripLeading().startsWith("```") ? FENCE.matcher(text).replaceAll("") : text;
+  }
+
+  private static boolean endsLine(CharSequence text) {
+    return !text.isEmpty() && text.charAt(text.length() - 1) == '\n';
+  }
+
+  /** The first character of any inventory is one of ASCII: half of it is zero in UTF-16. */
+  private static Charset encoding(byte[] document) {
+    int first = document.length < 2 ? 1 : document[0] & 0xFF;
+    int second = document.length < 2 ? 1 : document[1] & 0xFF;
+    if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
+      return UTF_16LE;
+    }
+    return (first == 0xFE && second == 0xFF) || first == 0 ? UTF_16BE : UTF_8;
+  }
+}

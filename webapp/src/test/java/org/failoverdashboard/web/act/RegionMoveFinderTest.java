@@ -1,0 +1,112 @@
+package org.failoverdashboard.web.act;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
+import org.junit.jupiter.api.Test;
+
+class RegionMoveFinderTest {
+  private static final Instant AT = Instant.parse("2026-11-24T12:00:00Z");
+  private static final RegionMove EMPTIED = order(Kind.EVACUATE);
+  private static final RegionMove HOME = order(Kind.RETURN);
+  private static final Incident ONE = failover("ledger", 0);
+  private static final Incident OTHER = failover("shop", 10);
+
+  private final List<String> asked = new ArrayList<>();
+  private final RegionMoveFinder regionMoveFinder =
+      new RegionMoveFinder(
+          fake(
+              RegionMoveService.class, Map.of("moves", List.of(HOME, EMPTIED), "move", Optional.empty())),
+          fake(
+              IncidentService.class,
+              Map.of(
+                  "recent", List.of(OTHER, ONE),
+                  "page", List.of(OTHER, ONE),
+                  "incident", Optional.of(ONE))),
+          fake(Inventory.class, Map.of("regions", List.of(), "clusters", List.of())),
+          fake(Time.class, Map.of("now", AT.plusSeconds(9))));
+
+  @Test
+  void lossesStandAmongOrdersForNobodyWhoDidNotAskForThem() {
+    assertThat(regionMoveFinder.newest(null)).containsExactly(HOME, EMPTIED);
+    assertThat(regionMoveFinder.newest("EVACUATE")).containsExactly(EMPTIED);
+    assertThat(regionMoveFinder.newest("LOSS")).extracting(RegionMove::kind).containsExactly(Kind.LOSS);
+    assertThatThrownBy(() -> regionMoveFinder.newest("loss"))
+        .isInstanceOf(InvalidInputException.class)
+        .hasMessageContaining("must be EVACUATE, RETURN or LOSS, or be left out, was loss");
+  }
+
+  @Test
+  void aLossIsToldFromTheIncidentsThatWereReadForIt() {
+    assertThat(regionMoveFinder.find(OTHER.id()).orElseThrow().outages()).hasSize(2);
+
+    assertThat(asked).containsOnlyOnce("incident").containsOnlyOnce("page");
+  }
+
+  private static RegionMove order(Kind kind) {
+    return new RegionMove(
+        new UUID(0, kind.ordinal()),
+        kind,
+        false,
+        "eu-1",
+        List.of("eu-1"),
+        "new racks",
+        Actor.rule("test"),
+        AT,
+        Progress.DONE,
+        false,
+        false,
+        AT,
+        List.of());
+  }
+
+  private <T> T fake(Class<T> type, Map<String, Object> answers) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, _) -> {
+              asked.add(method.getName());
+              return answers.get(method.getName());
+            }));
+  }
+
+  private static Incident failover(String cluster, long afterMs) {
+    Instant start = AT.plusMillis(afterMs);
+    Instant end = start.plusMillis(900);
+    return new Incident(
+        new UUID(start.toEpochMilli() << 16, 0),
+        cluster,
+        Incident.Kind.FAILOVER,
+        Incident.State.RESOLVED,
+        start,
+        end,
+        "old",
+        "new",
+        900L,
+        0L,
+        List.of(new Incident.Phase(IncidentPhase.WRITABLE, end, 900, "writable")),
+        true,
+        null,
+        null,
+        "eu-1");
+  }
+}

@@ -1,0 +1,95 @@
+package org.failoverdashboard.web.fleet;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/**
+ * Blocks an instance before a chosen failover log write, using a trigger that waits for a lock. All
+ * earlier steps have completed by then.
+ */
+final class FleetBreakpoint implements AutoCloseable {
+  private static final int LOCK = 4_711;
+
+  private final FleetControlDatabase database;
+  private final Connection holding;
+  private final String table;
+
+  private FleetBreakpoint(FleetControlDatabase database, Connection holding, String table) {
+    this.database = database;
+    this.holding = holding;
+    this.table = table;
+  }
+
+  /** Before the intent of a step is recorded by that observer. */
+  static FleetBreakpoint beforeStep(FleetControlDatabase database, String step, String observer) {
+    String condition = "new.step = '%s' and new.observer = '%s'".formatted(step, observer);
+    return before(database, "failover_step", condition);
+  }
+
+  /** Before the new primary is published. */
+  static FleetBreakpoint beforePublishing(FleetControlDatabase database) {
+    return before(database, "failover", "new.new_primary is not null and new.state = 'RUNNING'");
+  }
+
+  /** Before the failover is recorded as completed. */
+  static FleetBreakpoint beforeCompletion(FleetControlDatabase database) {
+    return before(database, "failover", "new.state = 'COMPLETED'");
+  }
+
+  private static FleetBreakpoint before(FleetControlDatabase database, String table, String condition) {
+    database.execute(
+        FleetControlDatabase.NAME,
+        """
+        create or replace function wait_at_gate() returns trigger language plpgsql as $$
+        begin
+          perform pg_advisory_xact_lock(%d);
+          return new;
+        end $$;
+        create trigger gate before insert or update on %s for each row
+          when (%s) execute function wait_at_gate();
+        """
+            .formatted(LOCK, table, condition));
+    try {
+      Connection holding = database.server().connect(FleetControlDatabase.NAME);
+      try (Statement statement = holding.createStatement()) {
+        statement.execute("select pg_advisory_lock(" + LOCK + ")");
+      }
+      return new FleetBreakpoint(database, holding, table);
+    } catch (SQLException e) {
+      throw new AssertionError("the gate does not close", e);
+    }
+  }
+
+  /** Whether somebody waits. */
+  boolean held() {
+    return !database
+        .rows(
+            "select pid from pg_locks where locktype = 'advisory' and objid = "
+                + LOCK
+                + " and not granted")
+        .isEmpty();
+  }
+
+  /** The waiting record is never made, as if the observer had died just before it. */
+  void turnBack() {
+    database.rows(
+        "select pg_terminate_backend(pid) from pg_locks where locktype = 'advisory' and objid = "
+            + LOCK
+            + " and not granted");
+    close();
+  }
+
+  /** Removes the gate; a waiting record is made. */
+  @Override
+  public void close() {
+    try {
+      if (!holding.isClosed()) {
+        holding.close();
+        database.execute(FleetControlDatabase.NAME, "drop trigger if exists gate on " + table);
+      }
+    } catch (SQLException e) {
+      throw new AssertionError("the gate does not open", e);
+    }
+  }
+}

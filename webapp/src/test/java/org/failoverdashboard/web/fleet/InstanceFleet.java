@@ -1,0 +1,267 @@
+package org.failoverdashboard.web.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.RedisServer;
+import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.lab.DemoTopology;
+import org.failoverdashboard.lab.Lab;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.control.LabControlServer;
+import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
+
+/**
+ * Three Liberty instances that share a control database and Redis. They monitor the synchronous
+ * cluster {@code orders}, whose policy requires two votes. They start concurrently on an empty
+ * database, which also tests the migration lock. All tests in a JVM share them and must leave them
+ * healthy.
+ */
+final class InstanceFleet {
+  static final String ORDERS = "orders";
+  private static final int FIRST_NETWORK = 101;
+
+  /** Three at once on two cores. */
+  private static final Duration START_LIMIT = Duration.ofMinutes(10);
+
+  private final Path directory = TempDirectories.passable("failover-fleet");
+  private final Time time = new SystemTime();
+  private final Await await = new Await(time);
+  private final InstallationSecrets secrets = InstallationSecrets.in(directory);
+  private final FleetControlDatabase database = FleetControlDatabase.start(directory, secrets, time);
+  private final RedisServer redis;
+  private final LabCluster orders;
+  private final LabControlServer control;
+  private final KeyStoreFile keyStore;
+  private final List<FleetInstance> observers = new ArrayList<>();
+  private int networks = FIRST_NETWORK;
+
+  /**
+   * @param build what its observers run, as {@link Programs#REPOSITORY} has it, or a release
+   */
+  InstanceFleet(Path build) {
+    keyStore = KeyStoreFile.make(directory.resolve("key.p12"), secrets.redisPassword());
+    redis =
+        new RedisServer(
+            new RedisSettings(
+                directory.resolve("redis"),
+                PortAllocator.shared().next(),
+                secrets.redisPassword(),
+                false),
+            time);
+    redis.start();
+    orders =
+        LabCluster.start(
+            LabSpec.synchronous(
+                ORDERS, directory.resolve(ORDERS), "eu-central-1", "us-east-1", "ap-southeast-2"),
+            time);
+    control = LabControlServer.start(new Lab(List.of(orders), time), directory, time);
+    Runtime.getRuntime().addShutdownHook(new Thread(this::end));
+    add("one", build);
+    add("two", build);
+    add("three", build);
+    observers.forEach(observer -> observer.liberty().awaitReady(START_LIMIT));
+    observers.getFirst().client().postYaml("/api/v1/inventory/import?dry_run=false", inventory());
+    awaitWhole();
+  }
+
+  /** Holds the one there is; initialised when the first test asks. */
+  private static final class Holder {
+    private static final InstanceFleet FLEET = new InstanceFleet(Programs.REPOSITORY);
+  }
+
+  static InstanceFleet get() {
+    return Holder.FLEET;
+  }
+
+  Await await() {
+    return await;
+  }
+
+  Time time() {
+    return time;
+  }
+
+  LabCluster orders() {
+    return orders;
+  }
+
+  FleetControlDatabase database() {
+    return database;
+  }
+
+  RedisServer redis() {
+    return redis;
+  }
+
+  /** Everything in Redis is gone. */
+  void flushRedis() {
+    new RedisCommands(redis.port(), secrets.redisPassword()).run("FLUSHALL");
+  }
+
+  /** How many views of a cluster by an observer Redis holds. */
+  long viewsInRedis() {
+    String keys =
+        new RedisCommands(redis.port(), secrets.redisPassword()).run("KEYS failover:view:*");
+    return keys.lines().filter(line -> line.startsWith("failover:view:")).count();
+  }
+
+  List<FleetInstance> observers() {
+    return List.copyOf(observers);
+  }
+
+  /** All but those. */
+  List<FleetInstance> observersBut(FleetInstance... those) {
+    return observers.stream().filter(observer -> !List.of(those).contains(observer)).toList();
+  }
+
+  /** Starts one more, with a network of its own; nobody else is told. It comes up by itself. */
+  FleetInstance add(String name) {
+    return add(name, Programs.REPOSITORY);
+  }
+
+  private FleetInstance add(String name, Path build) {
+    Map<String, String> shared = new HashMap<>(database.environment());
+    shared.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
+    shared.put("FAILOVER_SECRET_KEY", secrets.secretKey());
+    shared.putAll(keyStore.environment());
+    FleetNetwork network =
+        new FleetNetwork(
+            networks++,
+            List.of(orders),
+            database.server().address(),
+            new HostPort("127.0.0.1", redis.port()),
+            time);
+    FleetInstance observer =
+        new FleetInstance(name, network, build, directory, shared, secrets, time);
+    observers.add(observer);
+    observer.liberty().start();
+    return observer;
+  }
+
+  /** Ends that one for good. */
+  void remove(FleetInstance observer) {
+    observers.remove(observer);
+    observer.close();
+  }
+
+  /** The observer that leads; waits until one does. */
+  FleetInstance leader() {
+    return await.answer("a leader", Await.LIMIT, this::leading);
+  }
+
+  private Optional<FleetInstance> leading() {
+    return database
+        .leader()
+        .flatMap(name -> observers.stream().filter(it -> it.name().equals(name)).findFirst());
+  }
+
+  /** Waits until every observer runs, sees a healthy cluster, and one of them leads. */
+  void awaitWhole() {
+    observers.stream()
+        .filter(observer -> !observer.liberty().isRunning())
+        .forEach(observer -> observer.liberty().start());
+    observers.forEach(observer -> observer.liberty().awaitReady(START_LIMIT));
+    // What they say may be of the time before a switchover that has just ended.
+    await.until(
+        "the old primary to rejoin",
+        () -> orders.nodes().stream().filter(LabNode::isPrimary).count() == 1);
+    for (FleetInstance observer : observers) {
+      await.until(
+          observer + " to say that " + ORDERS + " is healthy",
+          () -> observer.says(ORDERS, "HEALTHY") && !observer.degraded("control_database"));
+    }
+    leader();
+  }
+
+  /** A client that commits about every 10 ms, and has committed once; close it. */
+  LabWriter writer() {
+    LabWriter writer = LabWriter.start(orders, Duration.ofMillis(10), Duration.ofSeconds(2), time);
+    await.until("the first commit", () -> writer.latest().isPresent());
+    return writer;
+  }
+
+  /** Waits until the newest failover is completed, and another node than that is published. */
+  LabNode awaitNewPrimary(LabNode old) {
+    return awaitNewPrimary(old, Await.LIMIT);
+  }
+
+  LabNode awaitNewPrimary(LabNode old, Duration limit) {
+    await.until(
+        "the end of the failover",
+        limit,
+        () ->
+            !database.primary(ORDERS).equals(old.name())
+                && database.failovers(ORDERS).getLast().equals("COMPLETED"));
+    return orders.node(database.primary(ORDERS));
+  }
+
+  void awaitWritesOn(LabWriter writer, LabNode node) {
+    await.until(
+        "writes on " + node.name(),
+        () -> writer.latest().filter(it -> it.node().equals(node.name())).isPresent());
+  }
+
+  /** Waits until every observer that runs shows that node as the primary. */
+  void awaitShownByAll(LabNode primary) {
+    observers.stream()
+        .filter(it -> it.liberty().isRunning())
+        .forEach(it ->
+            await.until(
+                it + " to show " + primary.name() + " as the primary",
+                () -> it.status(ORDERS).path("primary").asText().equals(primary.name())));
+  }
+
+  /** Ends every fault, and waits until all is as it was. */
+  void heal() {
+    observers.forEach(observer -> observer.network().heal());
+    awaitWhole();
+  }
+
+  /** The lab's own, with hosts by names that each observer resolves in its own way. */
+  private String inventory() {
+    ObjectMapper yaml = new YAMLMapper();
+    try {
+      JsonNode document = yaml.readTree(DemoTopology.yaml(DemoTopology.inventory(List.of(orders))));
+      for (JsonNode cluster : document.path("clusters")) {
+        ObjectNode policy = ((ObjectNode) cluster).putObject("policy");
+        policy.put("profile", "fastest");
+        policy.put("observers_required", 2).put("cool_down_ms", 0).put("warm_up_ms", 0);
+        for (JsonNode node : cluster.path("nodes")) {
+          ((ObjectNode) node).put("host", FleetNetwork.hostOf(node.path("name").asText()));
+        }
+      }
+      return yaml.writeValueAsString(document);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void end() {
+    observers.forEach(FleetInstance::close);
+    control.close();
+    orders.close();
+    redis.close();
+    database.close();
+    TempDirectories.delete(directory);
+  }
+}

@@ -1,0 +1,30 @@
+package org.failoverdashboard.web.inventory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.web.problem.VersionRequiredException;
+import org.junit.jupiter.api.Test;
+
+class EntityTagsTest {
+  @Test
+  void aTagIsReadWithOrWithoutItsQuotes() {
+    assertThat(EntityTags.parseIfMatch("\"7\"")).isEqualTo(7);
+    assertThat(EntityTags.parseIfMatch("7")).isEqualTo(7);
+    assertThat(EntityTags.parseIfMatch("W/\"7\"")).as("after a proxy that compresses").isEqualTo(7);
+    assertThat(EntityTags.parseIfMatch("\"7-gzip\"")).as("after Apache's mod_deflate").isEqualTo(7);
+    assertThat(EntityTags.parseIfMatch("\"7\", W/\"12\",\"8-br\"")).as("the latest").isEqualTo(12);
+    assertThat(EntityTags.parseIfMatch("*")).isEqualTo(InventoryEdit.ANY_VERSION);
+  }
+
+  @Test
+  void noTagIsNotTheSameAsAnUnreadableOne() {
+    assertThatThrownBy(() -> EntityTags.parseIfMatch(null)).isInstanceOf(VersionRequiredException.class);
+    for (String unreadable : List.of("seven", "\"7\", seven", "7-", ",")) {
+      assertThatThrownBy(() -> EntityTags.parseIfMatch(unreadable)).isInstanceOf(InvalidInputException.class);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package org.failoverdashboard.web.live.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.Incident.Kind;
+import org.failoverdashboard.history.api.incidents.Incident.State;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DashboardStateTest {
+  @Test
+  void anIncidentThatHasNotEndedIsShownHoweverManyAreNewer() {
+    Incident newest = incident(5, Instant.EPOCH);
+    Incident second = incident(4, Instant.EPOCH);
+    Incident blocked = incident(2, null);
+    DashboardState all =
+        picture(newest, second, incident(3, Instant.EPOCH), blocked, incident(1, Instant.EPOCH));
+
+    assertThat(all.newest(2, 0).incidents()).containsExactly(newest, second, blocked);
+  }
+
+  private static Incident incident(int id, @Nullable Instant endedAt) {
+    State state = endedAt == null ? State.BLOCKED : State.RESOLVED;
+    return new Incident(
+        new UUID(id, 0),
+        "orders",
+        Kind.FAILOVER,
+        state,
+        Instant.EPOCH,
+        endedAt,
+        null,
+        null,
+        null,
+        null,
+        List.of());
+  }
+
+  private static DashboardState picture(Incident... incidents) {
+    return new DashboardState(
+        "here",
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(incidents),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of());
+  }
+}

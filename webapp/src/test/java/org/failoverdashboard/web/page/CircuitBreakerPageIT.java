@@ -1,0 +1,78 @@
+package org.failoverdashboard.web.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.failoverdashboard.lab.DashboardClient;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the circuit breaker's notice and release, with three of five clusters unreachable. */
+@Tag("long")
+final class CircuitBreakerPageIT extends BrowserTestBase {
+  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
+
+  /** A cluster on a closed port. */
+  private static final String GONE =
+      """
+        - name: gone-%1$d
+          policy: {automatic_failover: false}
+          nodes:
+            - {name: gone-%1$d-a, region: %2$s, role: primary, host: 127.0.0.1, port: %1$d, user: failover, password: "none"}
+      """;
+
+  /** No one place explains it. */
+  private static final List<String> REGIONS = List.of("eu-west-1", "us-west-2", "ap-northeast-1");
+
+  private static final int MANY = REGIONS.size();
+
+  private final DashboardClient client = system.program().client();
+  private final String before = client.get("/api/v1/inventory").asText();
+
+  @BeforeEach
+  void loseAThirdOfTheFleet() {
+    String clusters =
+        IntStream.rangeClosed(1, MANY)
+            .mapToObj(port -> GONE.formatted(port, REGIONS.get(port - 1)))
+            .collect(Collectors.joining());
+    client.postYaml(IMPORT, "clusters:\n" + clusters);
+  }
+
+  @Override
+  void tidyUp() {
+    client.postYaml(IMPORT + "&prune=true", before);
+    system.program().awaitHealthy();
+  }
+
+  @Test
+  void isShownOnEveryPageAndReleasedWithAReason() {
+    dashboardBrowser.signIn("/audit").awaitLive();
+    Locator notice = dashboardBrowser.find("#notices [data-key=storm_brake]");
+    assertThat(notice).containsText("of 5 clusters are failing at once");
+    assertThat(notice).containsText("Automatic failover is blocked");
+    dashboardBrowser.screenshot("storm-brake");
+
+    notice.locator("button").click();
+    Locator dialog = dashboardBrowser.find("dialog[data-order=storm-brake]");
+    dialog.locator("[type=submit]").click();
+    assertThat(dialog).containsText("Enter a reason.");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.screenshot("dialog-storm-brake");
+    dialog.locator("[name=reason]").fill("these three are being moved");
+    dialog.locator("[type=submit]").click();
+
+    assertThat(dialog).isHidden();
+    assertThat(notice).hasCount(0);
+    assertThat(client.get("/api/v1/storm-brake").path("on").asBoolean()).isFalse();
+
+    assertThat(dashboardBrowser.find("#incidents .edge-failed")).hasCount(MANY);
+    client.postYaml(IMPORT + "&prune=true", before);
+    assertThat(dashboardBrowser.find("#incidents .edge-failed")).hasCount(0);
+    assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+}

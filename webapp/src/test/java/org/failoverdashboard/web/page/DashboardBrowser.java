@@ -1,0 +1,166 @@
+package org.failoverdashboard.web.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.Assertions;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.web.system.RunningSystem;
+
+/** Drives the dashboard in a browser as one user. */
+final class DashboardBrowser implements AutoCloseable {
+  /** What the build installed from the front end's lock file. */
+  private static final Path AXE = Path.of("target/frontend/node_modules/axe-core/axe.min.js");
+
+  private static final Path SCREENSHOTS = Path.of("target/screenshots");
+
+  private static final String CHECK =
+      """
+      async () => {
+        const rules = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
+        const { violations } = await axe.run({ runOnly: rules });
+        return violations.map(({ id, help, nodes }) =>
+          `${id}: ${help}: ${nodes.slice(0, 5).map(({ html }) => html.slice(0, 160)).join(" | ")}`);
+      }
+      """;
+
+  private final Chromium chromium = new Chromium();
+  private final DashboardServer dashboardServer;
+  private final BrowserProfile browserProfile;
+  private final Page page;
+  private final List<String> errors = new CopyOnWriteArrayList<>();
+
+  DashboardBrowser(RunningSystem system, BrowserProfile browserProfile) {
+    this(system.program().program(), browserProfile);
+  }
+
+  DashboardBrowser(DashboardServer dashboardServer, BrowserProfile browserProfile) {
+    this.dashboardServer = dashboardServer;
+    this.browserProfile = browserProfile;
+    page = chromium.page(dashboardServer.uri().toString(), browserProfile);
+    page.onPageError(errors::add);
+    page.onConsoleMessage(message -> {
+      if (message.type().equals("error") && message.text().contains("Content Security")) {
+        errors.add(message.text());
+      }
+    });
+    // A busy machine takes its time.
+    PlaywrightAssertions.setDefaultAssertionTimeout(60_000);
+  }
+
+  Page page() {
+    return page;
+  }
+
+  /** What went wrong in the pages' scripts, or was refused by their policy. */
+  List<String> errors() {
+    return errors;
+  }
+
+  /** Opens a path and signs in as admin. */
+  DashboardBrowser signIn(String path) {
+    page.navigate(path);
+    fillIn("admin", dashboardServer.adminPassword());
+    return this;
+  }
+
+  void fillIn(String user, String password) {
+    page.getByLabel("Username").fill(user);
+    page.getByLabel("Password").fill(password);
+    page.locator("button[type=submit]").click();
+  }
+
+  /** Opens another address. */
+  DashboardBrowser open(String path) {
+    page.navigate(path);
+    return this;
+  }
+
+  /** Waits until the first message has been drawn. */
+  DashboardBrowser awaitLive() {
+    assertThat(page.locator("body.loaded")).isVisible();
+    return this;
+  }
+
+  Locator find(String selector) {
+    return page.locator(selector);
+  }
+
+  /** A field or a button of the form that the server drew. */
+  Locator field(String name) {
+    return find("[id='form:" + name + "']");
+  }
+
+  void fill(String name, String value) {
+    field(name).fill(value);
+  }
+
+  void press(String button) {
+    field(button).click();
+  }
+
+  /** Presses Tab until the element has the focus, up to the given limit. */
+  void tabTo(String selector, int presses) {
+    for (int press = 0; press < presses; press++) {
+      page.keyboard().press("Tab");
+      if (find(selector + ":focus-visible").count() > 0) {
+        return;
+      }
+    }
+    throw new AssertionError(selector + " is not reached by " + presses + " presses of Tab");
+  }
+
+  /** What is said beside a field. */
+  Locator message(String name) {
+    return find(".field:has([id='form:" + name + "']) .ui-message-error");
+  }
+
+  /** Everything that axe finds wrong with the page as it is now. */
+  @SuppressWarnings("unchecked")
+  List<String> violations() {
+    try {
+      page.evaluate(Files.readString(AXE));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return (List<String>) page.evaluate(CHECK);
+  }
+
+  /** Whether the page is wider than the window. */
+  boolean scrollsSideways() {
+    return (Boolean) page.evaluate("document.documentElement.scrollWidth > window.innerWidth");
+  }
+
+  void screenshot(String name) {
+    Path file = SCREENSHOTS.resolve(name + "-" + browserProfile.word() + ".png");
+    page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(true));
+  }
+
+  /** Takes a picture of the page, in which nothing may be amiss. */
+  void inspect(String name) {
+    screenshot(name);
+    Assertions.assertThat(violations()).as(name).isEmpty();
+    Assertions.assertThat(scrollsSideways()).as(name + " is too wide").isFalse();
+  }
+
+  /** On a desk and on a phone nothing is amiss. */
+  void inspectEverywhere(String name) {
+    for (int width : new int[] {390, 1_440}) {
+      page.setViewportSize(width, 900);
+      inspect(name + "-" + width);
+    }
+  }
+
+  @Override
+  public void close() {
+    chromium.close();
+  }
+}

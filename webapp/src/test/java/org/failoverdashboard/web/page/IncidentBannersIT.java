@@ -1,0 +1,88 @@
+package org.failoverdashboard.web.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests that urgent incidents stay visible when there are many. */
+@Tag("slow")
+final class IncidentBannersIT extends BrowserTestBase {
+  private final IncidentMessageFixture messageFixture =
+      new IncidentMessageFixture(system.program().client().get("/api/v1/status"), system.time().now());
+
+  @Test
+  void blockedIncidentsSortAboveNewerOnes() {
+    messageFixture.incidents(1, "BLOCKED").incidents(1, "RUNNING").incidents(7, "RESOLVED");
+    told();
+
+    Locator banners = dashboardBrowser.find("#incidents article");
+    assertThat(banners).hasCount(5);
+    assertThat(banners.first()).containsText("Action required");
+    assertThat(banners.nth(1)).containsText("Active");
+    dashboardBrowser.screenshot("overview-trouble");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.find("#incidents > p a").click();
+    assertThat(dashboardBrowser.page()).hasURL(Pattern.compile(".*/incidents"));
+    assertThat(dashboardBrowser.find("#list tr").first()).containsText("Action required");
+    assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  @Test
+  void overflowCountsBlockedIncidents() {
+    messageFixture.incidents(7, "BLOCKED").incidents(1, "RUNNING");
+    told();
+
+    assertThat(dashboardBrowser.find("#incidents > p a"))
+        .hasText("and 3 more incidents, 2 of them waiting for an operator");
+  }
+
+  @Test
+  void frozenPageAnnouncesNewIncidents() {
+    FakeLiveSocket fakeLiveSocket = told();
+    dashboardBrowser.page().keyboard().press("f");
+    assertThat(dashboardBrowser.find("#link")).containsText("Frozen");
+
+    fakeLiveSocket.push(messageFixture.begun("RUNNING"));
+    fakeLiveSocket.push(messageFixture.begun("BLOCKED"));
+
+    assertThat(dashboardBrowser.find("#begun"))
+        .containsText("2 incidents started since the page was frozen.");
+    assertThat(dashboardBrowser.page()).hasTitle(Pattern.compile("\\(2\\) .*"));
+    assertThat(dashboardBrowser.find("#incidents article")).hasCount(0);
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.find("#begun button").click();
+    assertThat(dashboardBrowser.find("#incidents article")).hasCount(2);
+    assertThat(dashboardBrowser.find("#begun")).hasCount(0);
+  }
+
+  @Test
+  void simulatedFaultsAreLabeledEverywhere() {
+    messageFixture.simulatedOutage();
+    told();
+    String region = messageFixture.firstRegion();
+
+    Locator down = dashboardBrowser.find("#counters [data-key='Nodes down']");
+    assertThat(down).containsText("1 simulated");
+    assertThat(down).not().hasClass(Pattern.compile(".*count-failed.*"));
+    Locator cell = dashboardBrowser.find(".cell[data-region='" + region + "']");
+    assertThat(cell).hasClass(Pattern.compile(".*simulated.*"));
+    assertThat(cell).containsText("simulated outage");
+    assertThat(dashboardBrowser.find("#regions-wrong")).containsText(region + " (simulated outage)");
+    dashboardBrowser.screenshot("overview-simulated");
+    assertThat(dashboardBrowser.violations()).isEmpty();
+
+    dashboardBrowser.open("/regions/" + region);
+    assertThat(dashboardBrowser.find("#badges")).containsText("Simulated outage");
+  }
+
+  private FakeLiveSocket told() {
+    dashboardBrowser.signIn("/account").awaitLive();
+    FakeLiveSocket fakeLiveSocket = new FakeLiveSocket(dashboardBrowser, messageFixture::snapshot);
+    dashboardBrowser.open("/").awaitLive();
+    return fakeLiveSocket;
+  }
+}

@@ -1,0 +1,291 @@
+package org.failoverdashboard.web.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.gson.JsonObject;
+import com.microsoft.playwright.CDPSession;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.options.BoundingBox;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests page content for healthy clusters and for a frozen standby. */
+@Tag("slow")
+final class PageContentIT extends BrowserFaultTestBase {
+  /** Of {@link Chromium}'s visitors. */
+  private static final ZoneId HERE = ZoneId.of("Europe/Berlin");
+
+  private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
+  private static final int DAY_S = 86_400;
+  private static final Pattern LSN = Pattern.compile("[0-9A-F]+/[0-9A-F]+");
+
+  /** How many pixels of the map are drawn in a colour of the style sheet, or nearly so. */
+  private static final String PIXELS =
+      """
+      name => {
+        const probe = document.createElement("span");
+        probe.style.color = `var(--${name})`;
+        document.body.append(probe);
+        const [red, green, blue] = getComputedStyle(probe).color.match(/\\d+/g).map(Number);
+        probe.remove();
+        const canvas = document.querySelector("#map canvas");
+        const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+        let count = 0;
+        for (let at = 0; at < data.length; at += 4) {
+          const off = Math.abs(data[at] - red) + Math.abs(data[at + 1] - green) + Math.abs(data[at + 2] - blue);
+          if (data[at + 3] > 200 && off < 12) count++;
+        }
+        return count;
+      }
+      """;
+
+  @BeforeEach
+  void beginHealthy() {
+    system.program().awaitHealthy();
+  }
+
+  @Test
+  void overviewShowsFrozenStandbyInMapGridAndCounters() {
+    LabNode standby = standbyOf(system.catalog());
+    dashboardBrowser.signIn("/").awaitLive();
+    assertThat(counter("Clusters healthy")).containsText("2 of 2");
+    assertThat(counter("Nodes serving")).containsText("5 of 5");
+    assertThat(dashboardBrowser.find("#events li time").first()).isVisible();
+    assertThat(dashboardBrowser.find("#observers li").first()).containsText("Monitoring");
+    awaitOnMap("good", true);
+    assertThat(pixels("failed")).isZero();
+
+    standby.server().pause();
+    try {
+      assertThat(counter("Nodes down")).containsText("1");
+      assertThat(counter("Clusters healthy")).containsText("1 of 2");
+      assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-region", standby.region());
+      assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-look", "Down");
+      assertThat(dashboardBrowser.find("#clusters tr").first()).containsText("0 of 1 streaming");
+      awaitOnMap("failed", true);
+      assertThat(dashboardBrowser.find("#map")).hasAttribute("aria-label", Pattern.compile(".*1 failed.*"));
+      dashboardBrowser.screenshot("overview-down");
+      screenshotWithoutColours("overview-down-without-colours");
+      assertSearchLeadsTo(standby);
+      assertThat(row(standby).locator("[data-label='Last seen']"))
+          .hasText(Pattern.compile("\\d+ s ago|.* min .*ago"));
+    } finally {
+      standby.server().resume();
+    }
+
+    assertThat(row(standby)).hasAttribute("data-state", "STREAMING");
+    dashboardBrowser.open("/").awaitLive();
+    awaitOnMap("failed", false);
+    assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  /** What who sees no colours at all can tell apart is told by words and shapes. */
+  private void screenshotWithoutColours(String name) {
+    see("achromatopsia");
+    dashboardBrowser.screenshot(name);
+    see("none");
+  }
+
+  private void see(String deficiency) {
+    CDPSession devtools = page.context().newCDPSession(page);
+    JsonObject sight = new JsonObject();
+    sight.addProperty("type", deficiency);
+    devtools.send("Emulation.setEmulatedVisionDeficiency", sight);
+  }
+
+  /** The row is there only after the page has come: the browser has to be sent to it. */
+  private void assertSearchLeadsTo(LabNode node) {
+    page.keyboard().press("Control+k");
+    page.keyboard().type(node.name());
+    assertThat(dashboardBrowser.find("#found [aria-selected=true]")).containsText("standby of catalog");
+    page.keyboard().press("Enter");
+    page.waitForURL("**/clusters/catalog#" + node.name());
+    assertThat(dashboardBrowser.find("tr:target")).hasAttribute("data-node", node.name());
+    assertThat(row(node)).isInViewport();
+  }
+
+  @Test
+  void clusterPageShowsTopologyLagPredictionAndPolicy() {
+    LabNode primary = system.orders().primary().orElseThrow();
+    LabNode standby =
+        system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
+    dashboardBrowser.signIn("/clusters/orders").awaitLive();
+
+    assertThat(box(primary)).containsText(Pattern.compile("primary · timeline \\d+"));
+    assertThat(box(standby)).containsText(Pattern.compile("standby · timeline \\d+"));
+    assertThat(dashboardBrowser.find(".branch:has([data-box='" + standby.name() + "']) .told"))
+        .containsText("quorum");
+    assertThat(row(standby).locator("[data-label='Sync']")).hasText("quorum");
+    for (String far : new String[] {"Sent", "Written", "Flushed", "Replayed"}) {
+      assertThat(row(standby).locator("[data-label='" + far + "']")).hasText(LSN);
+    }
+    assertThat(row(standby).locator("[data-label='Lag']")).hasText(Pattern.compile("[\\d.]+ .?B"));
+    assertThat(row(standby).locator("[data-label='Delay']"))
+        .hasText(Pattern.compile("[\\d.]+ m?s"));
+
+    dashboardBrowser.find("#what-if-details summary").click();
+    assertThat(dashboardBrowser.find("#what-if [data-outcome='FAIL_OVER']"))
+        .containsText("Best candidate: orders-");
+    assertThat(dashboardBrowser.find("#what-if [data-key='risk']"))
+        .containsText("no acknowledged commit is lost");
+    assertThat(dashboardBrowser.find("#what-if")).containsText("Candidates (best first)");
+    assertThat(dashboardBrowser.find("#policy [data-key='max_loss_bytes']")).containsText("16 MB");
+    assertThat(dashboardBrowser.find("#policy [data-key='cool_down_ms']")).containsText("0 ms");
+    assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  @Test
+  void chartsCombineStoredAndLiveSamples() {
+    dashboardBrowser.signIn("/incidents").awaitLive();
+    Instant opened = system.time().now();
+    dashboardBrowser.open("/clusters/orders").awaitLive();
+    Locator plot = dashboardBrowser.find("#charts .u-over").first();
+
+    long before =
+        system.await("what history tells", () -> ago(plot, opened, 0.01).filter(s -> s > 3));
+    system.await("what came since", () -> ago(plot, opened, 0.99).filter(s -> s < 0));
+
+    assertThat(before).isLessThan(700);
+    assertThat(dashboardBrowser.find("#charts .u-legend").first()).containsText("orders-us-east-1");
+  }
+
+  /** How long before a moment that stands which the legend tells under the pointer, in seconds. */
+  private Optional<Long> ago(Locator plot, Instant moment, double share) {
+    plot.scrollIntoViewIfNeeded();
+    BoundingBox box = plot.boundingBox();
+    page.mouse().move(box.x + box.width * share, box.y + box.height / 2);
+    String told = dashboardBrowser.find("#charts .u-legend .u-value").first().innerText();
+    if (!told.matches("\\d\\d:\\d\\d:\\d\\d")) {
+      return Optional.empty();
+    }
+    long passed =
+        LocalTime.parse(told).until(LocalTime.ofInstant(moment, HERE), ChronoUnit.SECONDS);
+    return Optional.of(Math.floorMod(passed + DAY_S / 2, DAY_S) - DAY_S / 2L);
+  }
+
+  @Test
+  void regionPageShowsImpactOfRegionFailure() {
+    LabNode primary = system.orders().primary().orElseThrow();
+    dashboardBrowser.signIn("/regions/" + primary.region()).awaitLive();
+
+    assertThat(row(primary)).hasAttribute("data-state", "PRIMARY");
+    Locator orders = dashboardBrowser.find("#dark tr[data-cluster='orders']");
+    assertThat(orders).hasAttribute("data-outcome", "FAIL_OVER");
+    assertThat(orders).containsText("its primary");
+    assertThat(orders.locator("[data-label='Promoted']")).containsText("orders-");
+    assertThat(orders.locator("[data-label='Promoted']")).not().hasText(primary.name());
+    assertThat(orders.locator("[data-label='Data at risk']")).hasText("0 B");
+    assertThat(orders.locator("[data-label='Blocked by']")).hasText("nothing");
+
+    dashboardBrowser.open("/regions/" + RunningSystem.HOME).awaitLive();
+    assertThat(dashboardBrowser.find("#parts-there")).containsText("no failover would start");
+    assertThat(dashboardBrowser.find("#parts-there")).containsText("Redis");
+    assertThat(dashboardBrowser.find("#parts-there")).not().containsText("control database");
+
+    dashboardBrowser.open("/readiness").awaitLive();
+    Locator region = dashboardBrowser.find("#regions tr[data-region='" + primary.region() + "']");
+    assertThat(region.locator("[data-label='Automatic failovers']")).not().hasText("0");
+    assertThat(region.locator("[data-label='Action required']")).not().containsText("orders");
+    JsonNode fleet = system.program().client().get("/api/v1/readiness");
+    assertThat(fleet.path("sentence").asText())
+        .matches("[12] of 2 clusters are ready for failover; \\d needs? attention");
+    assertThat(fleet.path("items").findValuesAsText("cluster")).contains("orders");
+    JsonNode one = system.program().client().get("/api/v1/clusters/orders/readiness");
+    assertThat(one.path("ready").asBoolean()).isTrue();
+    assertThat(one.path("findings"))
+        .allSatisfy(finding -> assertThat(finding.path("consequence").asText()).isNotEmpty());
+  }
+
+  @Test
+  void changesWhileFrozenAppearOnResume() {
+    dashboardBrowser.signIn("/clusters/catalog").awaitLive();
+    try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
+      other.signIn("/clusters/catalog").awaitLive();
+      dashboardBrowser.find("[data-do=freeze]").click();
+      pause("pause");
+      assertThat(other.find("#badges")).containsText("Paused");
+      assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
+
+      dashboardBrowser.find("[data-do=freeze]").click();
+      assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
+    } finally {
+      pause("resume");
+    }
+    assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
+  }
+
+  @Test
+  void timesUseSelectedTimeZone() {
+    dashboardBrowser.signIn("/").awaitLive();
+    dashboardBrowser.find("[data-do=freeze]").click();
+    Locator time = dashboardBrowser.find("#events li time").first();
+    Instant at = Instant.parse(time.getAttribute("datetime"));
+
+    assertThat(time).hasText(clock(at, HERE));
+    assertThat(time)
+        .hasAttribute("title", Pattern.compile(".* " + clock(at, ZoneOffset.UTC) + " UTC"));
+    dashboardBrowser.find("[data-do=display]").click();
+    page.getByLabel("UTC").check();
+
+    assertThat(time).hasText(clock(at, ZoneOffset.UTC));
+  }
+
+  @Test
+  void wallDisplayHasNoControls() {
+    dashboardBrowser.signIn("/?kiosk").awaitLive();
+
+    assertThat(dashboardBrowser.find(".cell").first()).isVisible();
+    assertThat(dashboardBrowser.find("#link")).containsText("Live");
+    assertThat(dashboardBrowser.find("nav")).isHidden();
+    assertThat(dashboardBrowser.find("#filter")).isHidden();
+    assertThat(dashboardBrowser.find(".bar button:visible")).hasCount(0);
+  }
+
+  private void pause(String what) {
+    String why = "{\"reason\": \"to see who notices\"}";
+    var answer = system.program().client().send("POST", "/api/v1/clusters/catalog/" + what, why);
+    assertThat(answer.status()).isEqualTo(200);
+  }
+
+  private static String clock(Instant at, ZoneId zone) {
+    return CLOCK.format(at.atZone(zone));
+  }
+
+  /** The map comes behind everything else on the page. */
+  private void awaitOnMap(String colour, boolean there) {
+    assertThat(dashboardBrowser.find("#map canvas").first()).isVisible();
+    system.await(
+        colour + " on the map: " + there,
+        () -> Optional.of(pixels(colour)).filter(count -> count > 0 == there));
+  }
+
+  private int pixels(String colour) {
+    return (Integer) page.evaluate(PIXELS, colour);
+  }
+
+  private Locator counter(String name) {
+    return dashboardBrowser.find("#counters [data-key='" + name + "']");
+  }
+
+  private Locator box(LabNode node) {
+    return dashboardBrowser.find("[data-box='" + node.name() + "']");
+  }
+
+  private Locator row(LabNode node) {
+    return dashboardBrowser.find("#nodes-table tr[data-node='" + node.name() + "']");
+  }
+}

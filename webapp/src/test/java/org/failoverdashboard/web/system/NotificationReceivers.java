@@ -1,0 +1,164 @@
+package org.failoverdashboard.web.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.icegreen.greenmail.util.GreenMail;
+import com.icegreen.greenmail.util.ServerSetup;
+import jakarta.mail.MessagingException;
+import jakarta.mail.internet.MimeMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.failoverdashboard.embedded.PortAllocator;
+
+/**
+ * Receivers for every channel type: a real Alertmanager, a real mail server and fakes for hosted
+ * services. Other channels receive nothing meanwhile.
+ */
+final class NotificationReceivers implements AutoCloseable {
+  /** Where each writes the headline, which begins with what has happened. */
+  private static final Map<String, String> HEADLINES =
+      Map.of(
+          "slack", "/text",
+          "teams", "/attachments/0/content/body/0/inlines/0/text",
+          "pagerduty", "/payload/summary",
+          "webhook", "/commonAnnotations/summary");
+
+  private static final String ALERTMANAGER = "alertmanager";
+  private static final String EMAIL = "email";
+  private static final String CHANNELS = "/alerting/channels/";
+
+  private final AdminRestClient adminRestClient;
+  private final Map<String, WebhookInbox> inboxes = new LinkedHashMap<>();
+  private final GreenMail mail =
+      new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+  private final Process alertmanager;
+
+  /**
+   * @param directory for the Alertmanager
+   * @param matching which alerts they hear of, as REST takes it
+   */
+  NotificationReceivers(AdminRestClient adminRestClient, Path directory, String matching) throws IOException, InterruptedException {
+    this.adminRestClient = adminRestClient;
+    mail.start();
+    for (String type : HEADLINES.keySet()) {
+      WebhookInbox inbox = WebhookInbox.open();
+      inboxes.put(type, inbox);
+      channel(
+          type,
+          "{\"type\": \"%s\", \"address\": \"%s\", \"secret\": \"key\"}"
+              .formatted(type, inbox.address()));
+    }
+    channel(
+        EMAIL,
+        "{\"address\": \"smtp://127.0.0.1:%d\", \"sender\": \"me@example.com\", \"to\": [\"ann@example.com\"]}"
+            .formatted(mail.getSmtp().getPort()));
+    int port = PortAllocator.shared().next();
+    WebhookInbox behind = WebhookInbox.open();
+    inboxes.put(ALERTMANAGER, behind);
+    alertmanager = start(directory, port, behind);
+    channel(ALERTMANAGER, "{\"address\": \"http://127.0.0.1:%d/api/v2/alerts\"}".formatted(port));
+    for (JsonNode silence : adminRestClient.get("/alerting/silences").json().path("items")) {
+      adminRestClient.delete("/alerting/silences/" + silence.path("id").asText(), "0");
+    }
+    route(
+        """
+        [{"matching": %s,
+          "channels": ["slack", "teams", "pagerduty", "webhook", "alertmanager", "email"]},
+         {"channels": []}]\
+        """
+            .formatted(matching));
+  }
+
+  private static Process start(Path directory, int port, WebhookInbox behind) throws IOException {
+    Path configuration = directory.resolve("alertmanager.yml");
+    Files.writeString(
+        configuration,
+        """
+        route: {receiver: on-call, group_by: [region], group_wait: 1s, group_interval: 1s}
+        receivers:
+          - name: on-call
+            webhook_configs: [{url: "%s"}]
+        """
+            .formatted(behind.address()));
+    return new ProcessBuilder(
+            "prometheus-alertmanager",
+            "--config.file=" + configuration,
+            "--storage.path=" + directory.resolve("data"),
+            "--web.listen-address=127.0.0.1:" + port,
+            "--cluster.listen-address=")
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve("alertmanager.log").toFile())
+        .start();
+  }
+
+  private void channel(String name, String form) throws IOException, InterruptedException {
+    AdminRestClient.Answer saved = adminRestClient.put(CHANNELS + name, "0", form);
+    assertThat(saved.status()).as(saved.text()).isEqualTo(200);
+    assertThat(saved.text()).doesNotContain("key");
+  }
+
+  private void route(String routes) throws IOException, InterruptedException {
+    AdminRestClient.Answer answer = adminRestClient.put("/alerting/routes", "0", routes);
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+  }
+
+  /** What a phone would show, by channel, the first first. */
+  Map<String, List<String>> heard() {
+    Map<String, List<String>> heard = new LinkedHashMap<>();
+    HEADLINES.forEach((type, pointer) ->
+        heard.put(type, letters(type).stream().map(it -> it.at(pointer).asText()).toList()));
+    heard.put(
+        ALERTMANAGER,
+        letters(ALERTMANAGER).stream()
+            .map(it ->
+                (it.path("status").asText().equals("resolved") ? "Resolved: " : "Firing: ")
+                    + it.at("/commonAnnotations/summary").asText())
+            .toList());
+    heard.put(EMAIL, subjects());
+    return heard;
+  }
+
+  /** When the first message came to the webhook. */
+  List<WebhookInbox.Letter> toWebhook() {
+    return inbox("webhook").letters();
+  }
+
+  private WebhookInbox inbox(String type) {
+    return Objects.requireNonNull(inboxes.get(type), type);
+  }
+
+  private List<JsonNode> letters(String type) {
+    return inbox(type).letters().stream().map(WebhookInbox.Letter::event).toList();
+  }
+
+  private List<String> subjects() {
+    List<String> subjects = new ArrayList<>();
+    try {
+      for (MimeMessage each : mail.getReceivedMessages()) {
+        subjects.add(each.getSubject());
+      }
+    } catch (MessagingException e) {
+      throw new AssertionError(e);
+    }
+    return subjects;
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    route("[]");
+    for (String name : inboxes.keySet()) {
+      adminRestClient.delete(CHANNELS + name, "0");
+    }
+    adminRestClient.delete(CHANNELS + EMAIL, "0");
+    inboxes.values().forEach(WebhookInbox::close);
+    alertmanager.destroyForcibly();
+    mail.stop();
+  }
+}

@@ -1,0 +1,101 @@
+package org.failoverdashboard.web.system;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import com.unboundid.util.ssl.KeyStoreKeyManager;
+import com.unboundid.util.ssl.SSLUtil;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.embedded.CertificateAuthority;
+import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
+import org.failoverdashboard.regions.api.time.SystemTime;
+
+/** A webhook receiver that returns 204 or a configured status. */
+public final class WebhookInbox implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int NO_CONTENT = 204;
+
+  /** What came and when, and who said to send it. */
+  public record Letter(String authorization, String key, JsonNode event, Instant at) {}
+
+  private final HttpServer server;
+  private final List<Letter> letters = new CopyOnWriteArrayList<>();
+  private final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
+
+  private WebhookInbox(HttpServer server) throws IOException {
+    this.server = server;
+    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::take);
+    server.start();
+  }
+
+  public static WebhookInbox open() {
+    try {
+      return new WebhookInbox(HttpServer.create());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** One that shows this certificate. */
+  public static WebhookInbox overTls(ServerCertificate certificate) {
+    try {
+      KeyStoreKeyManager keys =
+          new KeyStoreKeyManager(
+              certificate.store().toFile(), CertificateAuthority.PASSWORD.toCharArray());
+      HttpsServer server = HttpsServer.create();
+      server.setHttpsConfigurator(
+          new HttpsConfigurator(new SSLUtil(keys, null).createSSLContext()));
+      return new WebhookInbox(server);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  public URI address() {
+    String scheme = server instanceof HttpsServer ? "https" : "http";
+    return URI.create(scheme + "://127.0.0.1:" + server.getAddress().getPort() + "/events");
+  }
+
+  public List<Letter> letters() {
+    return letters;
+  }
+
+  /** Answers the next letter so. */
+  public void answerNext(int status) {
+    answers.add(status);
+  }
+
+  private void take(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Instant at = new SystemTime().now();
+      var headers = exchange.getRequestHeaders();
+      letters.add(
+          new Letter(
+              String.valueOf(headers.getFirst("Authorization")),
+              String.valueOf(headers.getFirst("Idempotency-Key")),
+              JSON.readTree(exchange.getRequestBody()),
+              at));
+      Integer told = answers.poll();
+      exchange.sendResponseHeaders(told == null ? NO_CONTENT : told, -1);
+    }
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

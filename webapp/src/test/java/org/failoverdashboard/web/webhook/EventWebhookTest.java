@@ -1,0 +1,89 @@
+package org.failoverdashboard.web.webhook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.embedded.CertificateAuthority;
+import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.failoverdashboard.web.json.JsonMapperProducer;
+import org.failoverdashboard.web.system.WebhookInbox;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EventWebhookTest {
+  private static final RecordedEvent EVENT =
+      new RecordedEvent(
+          12,
+          3,
+          new DomainEvent(
+              new UUID(1, 2),
+              "cluster:orders",
+              "incident.confirmed",
+              Instant.EPOCH,
+              Actor.rule("primary-dead"),
+              new UUID(3, 4),
+              "The primary is dead",
+              Map.of("evidence", "refused")));
+
+  private final WebhookInbox inbox = WebhookInbox.open();
+  private final EventWebhook webhook = to(inbox, Optional.empty());
+
+  private static EventWebhook to(WebhookInbox inbox, Optional<Path> authorities) {
+    return new EventWebhook(
+        inbox.address(),
+        "Bearer 7",
+        TrustedCertificates.sslContext(authorities, "FAILOVER_ALERTS_CA_FILE"),
+        new JsonMapperProducer().mapper());
+  }
+
+  @AfterEach
+  void close() {
+    inbox.close();
+  }
+
+  @Test
+  void anEventIsPostedAsRestShowsIt() {
+    assertThat(webhook.accept(EVENT)).isTrue();
+
+    WebhookInbox.Letter letter = inbox.letters().getFirst();
+    assertThat(letter.authorization()).isEqualTo("Bearer 7");
+    assertThat(letter.key()).isEqualTo(EVENT.event().id().toString());
+    assertThat(letter.event().path("type").asText()).isEqualTo("incident.confirmed");
+    assertThat(letter.event().path("payload").path("evidence").asText()).isEqualTo("refused");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"204, true", "503, false", "404, false", "302, false", "422, true"})
+  void onlyWhatWouldBeRefusedForeverIsNotSentAgain(int answer, boolean taken) {
+    inbox.answerNext(answer);
+
+    assertThat(webhook.accept(EVENT)).isEqualTo(taken);
+  }
+
+  @Test
+  void whoseCertificateAnAuthorityOfTheCompanySignedIsTold(@TempDir Path directory) {
+    CertificateAuthority authority = CertificateAuthority.in(directory);
+    try (WebhookInbox safe = WebhookInbox.overTls(authority.sign("inbox", "ip:127.0.0.1"))) {
+      assertThat(to(safe, Optional.empty()).accept(EVENT)).as("signed by a stranger").isFalse();
+      assertThat(to(safe, Optional.of(authority.file())).accept(EVENT)).isTrue();
+      assertThat(safe.letters()).hasSize(1);
+    }
+  }
+
+  @Test
+  void whoDoesNotAnswerGetsItLater() {
+    inbox.close();
+
+    assertThat(webhook.accept(EVENT)).isFalse();
+  }
+}

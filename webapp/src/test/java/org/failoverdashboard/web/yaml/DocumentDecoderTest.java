@@ -1,0 +1,48 @@
+package org.failoverdashboard.web.yaml;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.charset.Charset;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class DocumentDecoderTest {
+  private static final String TEXT = "regions:\n  - {code: sa-east-1, name: S\u00e3o Paulo}\n";
+
+  static Charset[] encodings() {
+    return new Charset[] {UTF_8, UTF_16LE, UTF_16BE};
+  }
+
+  @ParameterizedTest
+  @MethodSource("encodings")
+  void aDocumentIsReadAlikeHoweverItIsSaved(Charset encoding) {
+    assertThat(DocumentDecoder.of(TEXT.getBytes(encoding))).isEqualTo(TEXT);
+    assertThat(DocumentDecoder.of(("\uFEFF" + TEXT).getBytes(encoding))).isEqualTo(TEXT);
+  }
+
+  @Test
+  void anOldCodePageIsNotGuessed() {
+    assertThatThrownBy(() -> DocumentDecoder.of(TEXT.getBytes(ISO_8859_1)))
+        .isInstanceOf(InvalidInputException.class)
+        .hasMessageContaining("(line 2) contains a character that is not valid UTF-8");
+  }
+
+  @Test
+  void theMarksAroundABlockOfCodeAreLeftOutAndItsLinesKeepTheirNumbers() {
+    assertThat(DocumentDecoder.of(("```yaml\r\n" + TEXT + "```\n").getBytes(UTF_8)))
+        .isEqualTo("\r\n" + TEXT + "\n");
+    assertThat(DocumentDecoder.unfenced("name: '```'\n```\n")).isEqualTo("name: '```'\n```\n");
+  }
+
+  @Test
+  void nothingIsAnEmptyText() {
+    assertThat(DocumentDecoder.of(new byte[0])).isEmpty();
+  }
+}
