@@ -11,10 +11,12 @@
   <name>Failover Dashboard</name>
 
   <modules>
+    <module>modules/common</module>
     <module>modules/regions</module>
     <module>modules/access</module>
     <module>modules/embedded</module>
     <module>modules/lab</module>
+    <module>modules/testing/fixtures</module>
     <module>modules/monitoring</module>
     <module>modules/failover-core</module>
     <module>modules/failover</module>
@@ -23,10 +25,10 @@
     <module>db-migrations</module>
     <!-- Its tests take longest, so it starts first and the others run in parallel. -->
     <module>webapp</module>
-    <module>modules/fault-tests</module>
-    <module>modules/simulation</module>
+    <module>modules/testing/fault-tests</module>
+    <module>modules/testing/simulation</module>
     <module>modules/launcher</module>
-    <module>modules/bench</module>
+    <module>modules/testing/bench</module>
     <module>modules/deployment</module>
   </modules>
 
@@ -78,7 +80,7 @@
     <test.limit>5 m</test.limit>
     <tests.limit.seconds>3000</tests.limit.seconds>
     <tests.again>1</tests.again>
-    <!-- Whether modules leave their integration tests to modules/module-tests. -->
+    <!-- Whether modules leave their integration tests to modules/testing/module-tests. -->
     <its.apart>false</its.apart>
 
     <errorprone.version>2.52.0</errorprone.version>
@@ -112,6 +114,11 @@
 
       <dependency>
         <groupId>org.failoverdashboard</groupId>
+        <artifactId>common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.failoverdashboard</groupId>
         <artifactId>regions</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -123,6 +130,11 @@
       <dependency>
         <groupId>org.failoverdashboard</groupId>
         <artifactId>embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.failoverdashboard</groupId>
+        <artifactId>fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -566,7 +578,7 @@
     <profile>
       <id>apart</id>
       <modules>
-        <module>modules/module-tests</module>
+        <module>modules/testing/module-tests</module>
       </modules>
       <properties>
         <its.apart>true</its.apart>

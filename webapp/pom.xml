@@ -124,7 +124,7 @@
     </dependency>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
-      <artifactId>lab</artifactId>
+      <artifactId>fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

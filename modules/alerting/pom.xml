@@ -61,7 +61,7 @@
     </dependency>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
-      <artifactId>lab</artifactId>
+      <artifactId>fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- A real mail server, with the same Jakarta Mail implementation as Liberty. -->

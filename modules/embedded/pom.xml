@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
-      <artifactId>regions</artifactId>
+      <artifactId>common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
+      <artifactId>regions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.failoverdashboard</groupId>
       <artifactId>embedded</artifactId>
     </dependency>
     <dependency>

@@ -54,7 +54,7 @@
     </dependency>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
-      <artifactId>lab</artifactId>
+      <artifactId>fixtures</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.failoverdashboard</groupId>
+      <artifactId>common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>jakarta.platform</groupId>
       <artifactId>jakarta.jakartaee-api</artifactId>
       <scope>provided</scope>
@@ -57,7 +61,7 @@
       </resource>
       <!-- Shipped as a file, and also shown in the node setup instructions. -->
       <resource>
-        <directory>${project.basedir}/../../docs</directory>
+        <directory>src/main/sql</directory>
         <includes>
           <include>roles.sql</include>
         </includes>

@@ -93,7 +93,7 @@ services:
 
 configs:
   roles:
-    file: ../../../docs/roles.sql
+    file: ../../regions/src/main/sql/roles.sql
   watched:
     content: |
       psql -c "CREATE ROLE failover LOGIN REPLICATION PASSWORD 'development' CONNECTION LIMIT 20" -c "GRANT failover_act TO failover"

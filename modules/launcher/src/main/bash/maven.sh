@@ -34,7 +34,7 @@ maven_is_possible() {
 # Whether a file that goes into the product changed after the last build.
 build_is_needed() {
   [ -f "$BUILT" ] || return 0
-  [ -d "$REPO/modules/launcher/target/lib" ] && [ -d "$REPO/modules/bench/target/lib" ] || return 0
+  [ -d "$REPO/modules/launcher/target/lib" ] && [ -d "$REPO/modules/testing/bench/target/lib" ] || return 0
   [ -n "$(cd "$REPO" && find pom.xml server.xml liberty-config modules webapp db-migrations .mvn -type f \
     -newer "$BUILT" -not -path '*/target/*' -not -path '*/src/test/*' -not -path '*/src/main/bash/*' | head -n 1)" ]
 }
@@ -49,7 +49,7 @@ build_if_needed() {
   touch "$started"
   progress "$text" "$log" maven -Dmaven.test.skip -Dspotless.check.skip package || explain_failure "$log"
   # Liberty's files are not world-readable. Let every user with access to the checkout run the build.
-  chmod -R a+rX "$REPO/webapp/target" "$REPO"/modules/{launcher,bench}/target
+  chmod -R a+rX "$REPO/webapp/target" "$REPO"/modules/{launcher,testing/bench}/target
   # Files changed while the build ran are newer than this.
   touch -r "$started" "$BUILT"
 }

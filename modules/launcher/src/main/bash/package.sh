@@ -72,6 +72,7 @@ make_tree() {
   make_liberty "$1/lib/wlp"
   cp -R "$REPO/webapp/target/usr" "$1/lib/usr"
   cp -R "$REPO/README.md" "$REPO/docs" "$1"
+  cp "$REPO/modules/failover/src/main/bash/rejoin.sh" "$REPO/modules/regions/src/main/sql/roles.sql" "$1/docs"
   cp "$launcher"/target/launcher-*.jar "$launcher"/target/lib/*.jar "$1/lib/launcher"
   chmod -R u+w,go-w,a+rX "$1"
 }

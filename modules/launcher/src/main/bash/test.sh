@@ -85,10 +85,10 @@ bench_pages() {
 
 # bench_servers [--seeds N] [--from N] [--seed N] [--version N] [--beside N]: checks invariants on random clusters.
 bench_servers() {
-  local log=$REPO/.failover/logs/bench-servers.log module=$REPO/modules/fault-tests programs=$REPO/target/postgres-17 classes
+  local log=$REPO/.failover/logs/bench-servers.log module=$REPO/modules/testing/fault-tests programs=$REPO/target/postgres-17 classes
   maven_is_possible
   mkdir -p "$REPO/.failover/logs"
-  progress "Building" "$log" maven -pl modules/fault-tests -am -DskipTests -Dspotless.check.skip process-test-classes ||
+  progress "Building" "$log" maven -pl modules/testing/fault-tests -am -DskipTests -Dspotless.check.skip process-test-classes ||
     explain_failure "$log"
   classes=target/test-classes:$(cat "$module/target/dependencies")
   # Both versions use the same resource name, so the first on the class path wins.

@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.domain.JavaParameter;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
 import java.util.List;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** Checks that events of a transaction that rolls back are never counted or published. */

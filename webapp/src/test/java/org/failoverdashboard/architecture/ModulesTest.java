@@ -9,6 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
+import org.w3c.dom.Document;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,8 +28,7 @@ final class ModulesTest {
   @Test
   void everyModuleIsScanned() {
     for (String module :
-        List.of(
-            "regions", "access", "monitoring", "core", "failover", "history", "alerting", "web")) {
+        List.of("common", "regions", "access", "monitoring", "core", "failover", "history", "alerting", "web")) {
       assertThat(PRODUCT.that(resideInAPackage(ROOT + module + ".."))).as(module).isNotEmpty();
     }
   }
@@ -91,7 +97,7 @@ final class ModulesTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(
-                ROOT + "embedded..", ROOT + "lab..", ROOT + "launcher..", ROOT + "bench.."))
+                ROOT + "embedded..", ROOT + "lab..", ROOT + "fixtures..", ROOT + "launcher..", ROOT + "bench.."))
         .check(PRODUCT);
   }
 
@@ -109,7 +115,7 @@ final class ModulesTest {
                 "java.math..",
                 "org.jspecify..",
                 ROOT + "core..",
-                ROOT + "regions.api..",
+                ROOT + "common..", ROOT + "regions.api..",
                 ROOT + "monitoring.api.."))
         .check(PRODUCT);
   }
@@ -131,5 +137,31 @@ final class ModulesTest {
                 "org.hibernate..",
                 "org.eclipse.microprofile.."))
         .check(PRODUCT);
+  }
+
+  @Test
+  void commonDependsOnNoOtherModule() {
+    noClasses().that().resideInAPackage(ROOT + "common..").should()
+        .dependOnClassesThat(resideInAPackage(ROOT + ".").and(resideOutsideOfPackage(ROOT + "common..")))
+        .check(PRODUCT);
+  }
+
+  @Test
+  void productModulesUseTestToolingOnlyInTestScope() throws Exception {
+    List<Path> tooling = modulesIn("../modules/testing");
+    assertThat(tooling).isNotEmpty();
+    for (Path module : Stream.concat(modulesIn("..").stream(), modulesIn("../modules").stream()).toList()) {
+      Document pom = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(module.resolve("pom.xml").toFile());
+      for (Path tool : tooling) {
+        String dependency = "//dependency[artifactId='%s' and not(scope='test')]".formatted(tool.getFileName());
+        assertThat(XPathFactory.newInstance().newXPath().evaluate(dependency, pom)).as(module.toString()).isEmpty();
+      }
+    }
+  }
+
+  private static List<Path> modulesIn(String directory) throws Exception {
+    try (Stream<Path> children = Files.list(Path.of(directory))) {
+      return children.filter(child -> Files.exists(child.resolve("pom.xml"))).toList();
+    }
   }
 }

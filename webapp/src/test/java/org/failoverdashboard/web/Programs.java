@@ -12,7 +12,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.lab.LabDashboard;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;

@@ -7,8 +7,8 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.regions.api.network.ServerTls;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 

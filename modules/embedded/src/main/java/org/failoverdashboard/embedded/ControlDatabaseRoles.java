@@ -5,7 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Creates the embedded control database with its owner role and runtime role. Neither role has the

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Properties;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** One real Redis server as a child process. It is used by one thread at a time. */

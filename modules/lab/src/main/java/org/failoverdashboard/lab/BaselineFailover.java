@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.failoverdashboard.lab.writers.WriterSession;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.postgresql.PGConnection;
 
 /**

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** Holds the clusters and write clients of one lab process. */
 public final class Lab implements AutoCloseable {

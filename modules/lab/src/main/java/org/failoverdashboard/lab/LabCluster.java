@@ -24,8 +24,8 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.LabSpec.NodeSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * A cluster of real PostgreSQL servers that stream to each other, through fault proxies unless its

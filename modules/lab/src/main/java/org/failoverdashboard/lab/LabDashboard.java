@@ -16,7 +16,7 @@ import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.lab.control.LabControlFile;
 import org.failoverdashboard.lab.control.LabControlServer;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Makes a node a standby of the current primary by a fresh copy. Starting a crashed primary

@@ -3,7 +3,7 @@ package org.failoverdashboard.lab;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /** The current status of the lab's clusters and nodes. */

@@ -6,8 +6,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Signal;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Simulates a stalled WAL disk: commits hang while reads succeed.

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
 

@@ -22,7 +22,7 @@ import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.regions.api.text.NameSuggestions;
+import org.failoverdashboard.common.text.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;

@@ -25,7 +25,7 @@ class CheckoutTest {
       """
       #!/bin/sh
       [ "$1" != --version ] || { echo "Apache Maven 3.9.9"; exit; }
-      mkdir -p webapp/target/wlp modules/launcher/target/lib modules/bench/target/lib
+      mkdir -p webapp/target/wlp modules/launcher/target/lib modules/testing/bench/target/lib
       touch webapp/target/wlp/server.jar
       chmod 640 webapp/target/wlp/server.jar
       """;

@@ -33,7 +33,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -3,8 +3,8 @@ package org.failoverdashboard.launcher;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 
 /** What a command finds around itself in a test. */
 public final class TestEnvironment {

@@ -23,7 +23,7 @@ import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyForm;
 import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.NewApiKey;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;

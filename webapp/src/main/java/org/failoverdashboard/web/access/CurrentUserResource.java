@@ -21,7 +21,7 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessionService;
 import org.failoverdashboard.access.api.UserService;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;

@@ -4,7 +4,7 @@ import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import org.failoverdashboard.access.api.UserService;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.problem.TooManyAttemptsException;
 import org.failoverdashboard.web.security.AuthenticationResult;
 import org.failoverdashboard.web.security.AuthenticationService;

@@ -23,12 +23,12 @@ import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.GroupRoleMapping;
 import org.failoverdashboard.access.api.GroupRoleMapping.BadRoleMapException;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
-import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.text.NameSuggestions;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.text.NameSuggestions;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the users, API keys and identity provider groups that hold a permission. */

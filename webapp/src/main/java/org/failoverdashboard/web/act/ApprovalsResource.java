@@ -19,7 +19,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.OperationService;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Authorizer;
 import org.failoverdashboard.web.rest.PathIds;

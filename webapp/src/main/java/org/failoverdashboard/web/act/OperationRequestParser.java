@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and converts the body and headers of an operation request. */

@@ -17,9 +17,9 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.api.moves.RegionFailureDetector;
 import org.failoverdashboard.history.api.moves.RegionFailureDetector.Loss;
 import org.failoverdashboard.history.api.moves.RegionMoveReport;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up region evacuations, failbacks and failures. */

@@ -27,7 +27,7 @@ import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.api.moves.RegionMoveReport;
 import org.failoverdashboard.history.api.moves.RegionMovePreview;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.live.status.SimulationItem;

@@ -23,7 +23,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.TimestampParser;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.audit.AuditQuery;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 

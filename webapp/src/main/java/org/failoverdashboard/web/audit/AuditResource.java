@@ -29,7 +29,7 @@ import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.EventItem;
 import org.failoverdashboard.web.rest.Page;

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.problem.VersionRequiredException;
 import org.jspecify.annotations.Nullable;
 

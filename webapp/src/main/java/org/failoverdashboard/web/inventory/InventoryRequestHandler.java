@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

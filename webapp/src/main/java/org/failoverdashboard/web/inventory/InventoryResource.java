@@ -17,7 +17,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.ChannelService;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 

@@ -17,7 +17,7 @@ import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.SessionService;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.ExternalUserRules;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocketFactory;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 import org.jspecify.annotations.Nullable;
 

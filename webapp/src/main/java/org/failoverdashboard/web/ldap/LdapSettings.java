@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.access.api.GroupRoleMapping;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 
 /**
  * The settings for LDAP sign-in, read by {@link LdapSettingsReader}.

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.web.company.IdentityProviderSettings;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 

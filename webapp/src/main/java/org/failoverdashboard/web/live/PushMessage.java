@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;

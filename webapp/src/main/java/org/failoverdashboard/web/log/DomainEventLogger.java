@@ -10,8 +10,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Writes domain events to the log with their IDs, so that log lines and events can be correlated.

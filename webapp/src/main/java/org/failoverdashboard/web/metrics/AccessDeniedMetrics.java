@@ -13,7 +13,7 @@ import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
 
 /** Counts denied access attempts by kind. Every counter exists from startup. */

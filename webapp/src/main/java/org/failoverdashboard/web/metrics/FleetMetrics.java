@@ -20,8 +20,8 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /** Exports fleet-wide metrics for nodes, clusters, incidents and dependencies. */
 @ApplicationScoped

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;

@@ -8,8 +8,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.security.PageType;
 

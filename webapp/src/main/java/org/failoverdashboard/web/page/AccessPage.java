@@ -15,7 +15,7 @@ import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.access.PermissionHolders;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessionService;
 import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.PasswordChangeService;
 import org.failoverdashboard.web.security.SessionEndReason;

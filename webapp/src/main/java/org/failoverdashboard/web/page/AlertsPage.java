@@ -20,8 +20,8 @@ import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

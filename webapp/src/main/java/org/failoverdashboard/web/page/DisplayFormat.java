@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Formats numbers, times and incident headlines for server-rendered pages. */

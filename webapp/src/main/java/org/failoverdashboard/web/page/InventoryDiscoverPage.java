@@ -23,11 +23,11 @@ import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.web.access.PermissionHolders;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;

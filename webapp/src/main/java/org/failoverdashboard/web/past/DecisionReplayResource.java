@@ -18,11 +18,11 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.past.DecisionReplay;
 import org.failoverdashboard.history.api.past.DecisionReplayService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.act.DecisionItem;
 import org.jspecify.annotations.Nullable;
 

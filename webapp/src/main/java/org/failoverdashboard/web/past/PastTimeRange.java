@@ -2,7 +2,7 @@ package org.failoverdashboard.web.past;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 

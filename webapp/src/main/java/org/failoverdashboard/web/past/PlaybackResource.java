@@ -15,8 +15,8 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.history.api.past.PointInTimeService;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for playing back a cluster's history. */

@@ -15,7 +15,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.past.ProfileComparison;
 import org.failoverdashboard.history.api.past.DecisionReplayService;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** REST resource that compares the timing profiles on a cluster's history. */
 @Path("clusters/{name}/profile-comparison")

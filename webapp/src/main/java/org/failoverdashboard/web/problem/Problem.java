@@ -2,7 +2,7 @@ package org.failoverdashboard.web.problem;
 
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 
 /**
  * An RFC 9457 problem document that describes a failed request.

@@ -12,13 +12,13 @@ import java.util.Set;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to problem documents. */

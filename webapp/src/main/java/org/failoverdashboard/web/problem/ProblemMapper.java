@@ -10,7 +10,7 @@ import jakarta.ws.rs.ext.ExceptionMapper;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.System.Logger.Level;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.common.time.IdGenerator;
 
 /** Answers every failed REST request with a problem document. */
 @Provider

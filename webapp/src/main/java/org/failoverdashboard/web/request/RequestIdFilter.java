@@ -9,8 +9,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.events.CurrentRequest;
-import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.web.log.LogFields;
 import org.jspecify.annotations.Nullable;
 

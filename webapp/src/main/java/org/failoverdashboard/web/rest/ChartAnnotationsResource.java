@@ -18,7 +18,7 @@ import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** The REST endpoint for a cluster's chart annotations. */
 @Path("clusters/{cluster}/marks")

@@ -22,7 +22,7 @@ import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentReport;
 import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

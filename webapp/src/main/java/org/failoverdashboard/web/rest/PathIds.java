@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.rest;
 
 import java.util.UUID;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 
 /** Parses UUID path parameters. */
 public final class PathIds {

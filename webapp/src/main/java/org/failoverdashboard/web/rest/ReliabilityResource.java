@@ -16,8 +16,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.history.api.incidents.ReliabilityService;
 import org.failoverdashboard.history.api.incidents.ReliabilityReport;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

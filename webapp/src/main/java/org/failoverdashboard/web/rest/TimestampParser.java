@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 
 /** Parses and validates ISO-8601 timestamps in requests. */
 public final class TimestampParser {

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** Records sign-ins and authentication failures as audit events. */
 @ApplicationScoped

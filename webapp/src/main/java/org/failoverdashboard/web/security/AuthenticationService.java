@@ -13,7 +13,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;

@@ -18,8 +18,8 @@ import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.TokenSigningKeys;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.security.AccessTokens.Groups;
 import org.jspecify.annotations.Nullable;
 

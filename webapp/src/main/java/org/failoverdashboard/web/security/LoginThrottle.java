@@ -14,8 +14,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
-import org.failoverdashboard.regions.api.secrets.Sha256;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.jspecify.annotations.Nullable;
 

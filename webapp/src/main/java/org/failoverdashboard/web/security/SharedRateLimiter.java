@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Applies one request rate limit across all instances. Requests never wait for Redis: each instance

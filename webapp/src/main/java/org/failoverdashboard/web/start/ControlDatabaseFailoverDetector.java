@@ -20,8 +20,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**

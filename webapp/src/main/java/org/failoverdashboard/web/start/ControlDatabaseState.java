@@ -3,7 +3,7 @@ package org.failoverdashboard.web.start;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.lang.System.Logger.Level;
 import java.util.function.UnaryOperator;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 
 /** Tracks the status of the control database and logs its changes. */
 @ApplicationScoped

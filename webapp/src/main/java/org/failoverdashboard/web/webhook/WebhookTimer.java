@@ -23,8 +23,8 @@ import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.network.TrustedCertificates;
 
 /** Periodically delivers selected events to the webhook, if one is configured. */
 @Singleton

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.yaml.snakeyaml.LoaderOptions;
 
 /** Reads and writes the inventory as YAML. Aliases are rejected to prevent expansion attacks. */

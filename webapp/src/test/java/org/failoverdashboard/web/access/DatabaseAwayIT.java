@@ -11,7 +11,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;

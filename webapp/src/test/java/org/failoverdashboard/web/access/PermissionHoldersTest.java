@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.User;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Test;
 
 class PermissionHoldersTest {

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jose4j.jwa.AlgorithmConstraints;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jboss.shrinkwrap.api.ShrinkWrap;

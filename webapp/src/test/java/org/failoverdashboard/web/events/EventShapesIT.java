@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 

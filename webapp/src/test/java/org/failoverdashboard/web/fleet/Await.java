@@ -3,7 +3,7 @@ package org.failoverdashboard.web.fleet;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** Waits for conditions and verifies that they continue to hold. */
 public record Await(Time time) {

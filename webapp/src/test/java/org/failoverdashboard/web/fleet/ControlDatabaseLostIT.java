@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

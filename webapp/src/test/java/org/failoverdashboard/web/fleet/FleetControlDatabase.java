@@ -13,8 +13,8 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.lab.fixture.SqlClient;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.common.time.Time;
 
 /** Gives tests direct access to the fleet's control database, bypassing the proxies. */
 final class FleetControlDatabase implements AutoCloseable {

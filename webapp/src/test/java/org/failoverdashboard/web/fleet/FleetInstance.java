@@ -19,7 +19,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.page.Chromium;
 import org.failoverdashboard.web.page.BrowserProfile;
 

@@ -13,8 +13,8 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * The network links of one instance. Each instance resolves the inventory's host names to its own

@@ -23,11 +23,11 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.control.LabControlServer;
-import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.Programs;
 
 /**

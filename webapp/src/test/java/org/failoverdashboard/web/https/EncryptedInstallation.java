@@ -18,10 +18,10 @@ import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.lab.fixture.TempDirectories;
-import org.failoverdashboard.lab.fixture.SqlClient;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.Programs;
 
 /**

@@ -2,7 +2,7 @@ package org.failoverdashboard.web.inside;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** Waits for what happens by itself, up to a limit. */
 record Patience(Time time, Duration limit) {

@@ -32,7 +32,7 @@ import org.failoverdashboard.access.api.GroupRoleMapping;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 
 /**

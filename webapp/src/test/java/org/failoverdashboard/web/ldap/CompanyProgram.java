@@ -7,8 +7,8 @@ import java.util.Map;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.lab.fixture.TempDirectories;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 

@@ -15,7 +15,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 import org.failoverdashboard.web.fleet.Await;

@@ -16,8 +16,8 @@ import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * A real OpenLDAP with the indices and rights that Debian's package gives a new one, filled from a

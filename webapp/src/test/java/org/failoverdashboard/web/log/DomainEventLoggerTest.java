@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

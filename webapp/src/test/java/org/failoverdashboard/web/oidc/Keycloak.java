@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * A real Keycloak, as the build unpacked it, with one realm and its database in memory. It is

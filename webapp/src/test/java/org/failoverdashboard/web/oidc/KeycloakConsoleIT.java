@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.web.page.Chromium;
 import org.failoverdashboard.web.page.BrowserProfile;
 import org.junit.jupiter.api.AfterEach;

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.ExternalUser;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;

@@ -14,7 +14,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.RangeQuery.Range;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -15,7 +15,7 @@ import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.web.security.AccessTokens.Groups;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;

@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Session;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;

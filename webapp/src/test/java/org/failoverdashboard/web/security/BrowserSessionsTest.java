@@ -9,7 +9,7 @@ import java.util.UUID;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKeys;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -15,7 +15,7 @@ import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Sessions whose refresh tokens are numbers: each is good once. */

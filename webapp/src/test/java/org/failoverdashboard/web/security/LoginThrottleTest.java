@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,7 @@ package org.failoverdashboard.web.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class RequestRateLimiterTest {

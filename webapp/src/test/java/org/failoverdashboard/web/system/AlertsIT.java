@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterEach;

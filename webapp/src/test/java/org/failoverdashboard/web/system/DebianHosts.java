@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 
 /** Three database hosts and one application host in separate namespaces; see debian-hosts.sh. */
 final class DebianHosts implements AutoCloseable {

@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.Test;
 
 /** The order that has commits wait for a standby, on real servers. */

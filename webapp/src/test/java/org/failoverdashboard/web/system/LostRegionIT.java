@@ -17,7 +17,7 @@ import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;

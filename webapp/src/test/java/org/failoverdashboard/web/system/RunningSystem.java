@@ -15,9 +15,9 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.lab.fixture.TempDirectories;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 

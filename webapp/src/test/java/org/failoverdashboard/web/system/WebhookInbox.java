@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 
 /** A webhook receiver that returns 204 or a configured status. */
 public final class WebhookInbox implements AutoCloseable {

@@ -3,9 +3,9 @@ package org.failoverdashboard.access.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 
 /**
  * Creates, rotates and revokes API keys. Each change is recorded as an event and applies

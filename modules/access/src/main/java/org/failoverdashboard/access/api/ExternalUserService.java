@@ -1,6 +1,6 @@
 package org.failoverdashboard.access.api;
 
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 
 /**
  * Registers users authenticated by an identity provider (OIDC or LDAP). Issuer and subject identify

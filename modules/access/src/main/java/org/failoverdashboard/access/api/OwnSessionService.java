@@ -2,7 +2,7 @@ package org.failoverdashboard.access.api;
 
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 

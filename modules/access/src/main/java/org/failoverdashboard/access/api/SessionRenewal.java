@@ -1,7 +1,7 @@
 package org.failoverdashboard.access.api;
 
 import java.util.Base64;
-import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /** The result of presenting a refresh token. */
 public sealed interface SessionRenewal {

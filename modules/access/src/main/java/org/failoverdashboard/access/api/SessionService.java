@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * The secret of an API key: {@code fdk_}, a public prefix, a dot and 256 random bits. With this

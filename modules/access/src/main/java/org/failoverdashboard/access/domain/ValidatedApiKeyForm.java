@@ -10,8 +10,8 @@ import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyForm;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,8 +17,8 @@ import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.PasswordHashCost;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
-import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.time.Time;
 
 /** CDI producers and startup checks for user accounts. */
 @ApplicationScoped

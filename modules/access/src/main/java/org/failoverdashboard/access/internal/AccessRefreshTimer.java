@@ -14,7 +14,7 @@ import jakarta.ejb.TransactionAttributeType;
 import jakarta.inject.Inject;
 import org.failoverdashboard.access.internal.sessions.SharedSigningKeys;
 import org.failoverdashboard.access.internal.sessions.StoredSessionService;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 
 /** Periodically reloads users, keys and revoked sessions, so that changes reach every instance. */
 @Singleton

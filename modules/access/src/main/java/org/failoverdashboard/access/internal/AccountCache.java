@@ -12,7 +12,7 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the users and API keys of the control database and authenticates against them. */

@@ -13,8 +13,8 @@ import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
 import org.failoverdashboard.access.domain.ApiKeySecret;
-import org.failoverdashboard.regions.api.SingletonBean;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.time.Time;
 
 /** Caches API keys and tracks when each was last used. */
 @SingletonBean

@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /** Stores API keys in the control database. Audit events are recorded in the same transaction. */

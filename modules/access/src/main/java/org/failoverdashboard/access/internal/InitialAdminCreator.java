@@ -8,8 +8,8 @@ import java.util.Base64;
 import java.util.List;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Creates the initial administrator if no password is configured and no user exists. The password

@@ -16,11 +16,11 @@ import org.failoverdashboard.access.api.NewApiKey;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
 import org.failoverdashboard.access.domain.ValidatedApiKeyForm;
 import org.failoverdashboard.access.domain.ApiKeySecret;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** Manages API keys in the control database. Only the hash of a secret is kept. */
 @ApplicationScoped

@@ -9,11 +9,11 @@ import org.failoverdashboard.access.api.ExternalUserService.RegistrationResult;
 import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.domain.UserAccount;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** Stores users of identity providers in the same table as local users. */
 @ApplicationScoped

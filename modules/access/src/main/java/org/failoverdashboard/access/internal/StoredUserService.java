@@ -14,11 +14,11 @@ import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.PasswordRules;
 import org.failoverdashboard.access.domain.UserFormValidator;
 import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,7 +14,7 @@ import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.UserAccounts.AdminAvailability;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.UserAccounts.AdminAvailability;
 import org.failoverdashboard.access.domain.PasswordHashCost;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

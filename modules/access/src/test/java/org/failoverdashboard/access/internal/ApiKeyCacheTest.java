@@ -11,7 +11,7 @@ import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.domain.ApiKeySecret;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class ApiKeyCacheTest {

@@ -3,7 +3,7 @@ package org.failoverdashboard.alerting.api;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and acknowledges alerts, which all instances share through the control database. */
@@ -27,7 +27,7 @@ public interface AlertService {
    * related incident is assigned to the same user.
    *
    * @param reason optional
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is too
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is too
    *     long
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the alert does not
    *     exist

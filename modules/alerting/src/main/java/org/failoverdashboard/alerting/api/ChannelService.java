@@ -3,12 +3,12 @@ package org.failoverdashboard.alerting.api;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Manages notification channels, routes and silences. Invalid input causes {@link
- * org.failoverdashboard.regions.api.errors.InvalidInputException}; an unknown name or id causes
+ * org.failoverdashboard.common.errors.InvalidInputException}; an unknown name or id causes
  * {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
  */
 public interface ChannelService {

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /** Validates routes and silences. An unknown kind or channel would otherwise never match. */

@@ -2,11 +2,11 @@ package org.failoverdashboard.alerting.internal;
 
 import java.util.Map;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.CurrentRequest;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** Creates the history events for alerts, channels, routes and silences. */
 final class AlertEvents {

@@ -35,9 +35,9 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,7 +131,7 @@ public class AlertMonitor {
 
   /**
    * @return whether this instance is the leader
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the control database is
+   * @throws org.failoverdashboard.common.ControlDatabaseException if the control database is
    *     unavailable
    */
   boolean evaluate() {

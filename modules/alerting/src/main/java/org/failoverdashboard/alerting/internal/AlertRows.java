@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Reads and writes the {@code alert} table. */
 final class AlertRows {

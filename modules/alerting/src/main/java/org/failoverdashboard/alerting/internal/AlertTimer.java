@@ -16,9 +16,9 @@ import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.time.Time;
 
 /** Periodically evaluates alerts and starts the delivery of notifications. */
 @Singleton

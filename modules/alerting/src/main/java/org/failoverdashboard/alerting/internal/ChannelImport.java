@@ -22,10 +22,10 @@ import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
 import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.What;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,9 +19,9 @@ import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes channels, routes, silences and delivery records in the control database. */

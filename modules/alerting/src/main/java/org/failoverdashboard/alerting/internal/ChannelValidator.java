@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a channel form and converts it to a {@link ChannelTarget}. */

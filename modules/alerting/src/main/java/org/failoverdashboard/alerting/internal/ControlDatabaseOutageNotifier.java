@@ -22,8 +22,8 @@ import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

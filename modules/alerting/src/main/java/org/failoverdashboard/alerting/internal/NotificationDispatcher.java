@@ -28,14 +28,14 @@ import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Backoff;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

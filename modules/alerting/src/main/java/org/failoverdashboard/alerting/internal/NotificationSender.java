@@ -10,8 +10,8 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
-import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.ForbiddenAddresses;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a notification over HTTP or SMTP, depending on the channel type. */

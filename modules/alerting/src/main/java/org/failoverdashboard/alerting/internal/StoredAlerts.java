@@ -21,14 +21,14 @@ import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Stores alerts in the control database. Each change and its event share one transaction. */

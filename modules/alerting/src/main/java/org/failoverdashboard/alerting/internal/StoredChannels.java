@@ -38,16 +38,16 @@ import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.domain.AlertScopeValidator;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.junit.jupiter.api.Test;
 
 class AlertScopeValidatorTest {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -18,11 +18,11 @@ import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.failover.api.RunningInstance;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 
 /**
  * The mail server Exim, as Debian has it, with STARTTLS at one port and TLS from the beginning at

@@ -20,7 +20,7 @@ import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.text.UnitFormat;
 
 /** An estimate of the acknowledged commits that a promotion may lose. */
 public sealed interface DataLoss {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.api;
 
 import java.util.Set;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package org.failoverdashboard.core.api;
 
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

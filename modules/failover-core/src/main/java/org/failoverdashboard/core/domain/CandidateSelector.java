@@ -18,8 +18,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.DailyWindow;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Ranks the standbys for promotion and selects the best eligible one. */

@@ -16,8 +16,8 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.text.UnitFormat;
 
 /**
  * Decides whether a main Patroni cluster can switch over to its standby cluster, and checks the

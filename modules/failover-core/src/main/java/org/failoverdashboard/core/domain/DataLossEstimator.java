@@ -13,11 +13,11 @@ import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

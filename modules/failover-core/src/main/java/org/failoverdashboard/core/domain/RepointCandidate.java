@@ -15,8 +15,8 @@ import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**

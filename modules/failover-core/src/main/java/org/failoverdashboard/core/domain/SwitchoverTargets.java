@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

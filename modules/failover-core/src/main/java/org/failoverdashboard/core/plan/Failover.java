@@ -14,7 +14,7 @@ import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.plan.FailoverState.Trigger;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,7 +19,7 @@ import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.domain.DataLossEstimator;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**

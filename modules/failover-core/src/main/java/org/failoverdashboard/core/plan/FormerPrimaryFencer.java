@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

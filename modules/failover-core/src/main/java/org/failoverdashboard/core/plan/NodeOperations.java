@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 
 /** The operations that failovers and switchovers run on PostgreSQL nodes. All are idempotent. */
 public interface NodeOperations {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,8 +11,8 @@ import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

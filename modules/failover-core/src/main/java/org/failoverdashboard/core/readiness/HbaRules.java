@@ -8,7 +8,7 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.network.CidrRange;
+import org.failoverdashboard.common.network.CidrRange;
 
 /**
  * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first

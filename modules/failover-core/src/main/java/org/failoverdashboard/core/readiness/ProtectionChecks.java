@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
-import org.failoverdashboard.regions.api.postgres.QuorumStandbyNames;
+import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 
 /** Advisory checks for gaps in availability and commit durability. They block nothing. */
 final class ProtectionChecks {

@@ -10,7 +10,7 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 
 /** Finds what standbys and subscribers would lack after a failover: slots, WAL or access. */
 final class StandbyFindings {

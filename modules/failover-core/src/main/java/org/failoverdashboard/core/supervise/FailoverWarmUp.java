@@ -35,11 +35,11 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

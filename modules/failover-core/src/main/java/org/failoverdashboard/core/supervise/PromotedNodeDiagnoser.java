@@ -9,7 +9,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 
 /**
  * Diagnoses a promoted node that is not yet published as the primary.

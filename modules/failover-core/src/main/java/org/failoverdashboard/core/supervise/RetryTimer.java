@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.supervise;
 
 import java.time.Duration;
-import org.failoverdashboard.regions.api.time.Backoff;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 
 /** Tracks when a failed action may be retried, with exponential backoff. It never blocks. */
 final class RetryTimer {

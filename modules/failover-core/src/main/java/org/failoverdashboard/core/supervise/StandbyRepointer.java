@@ -24,9 +24,9 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
-import org.failoverdashboard.regions.api.time.Backoff;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,9 +13,9 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** The dependencies through which a cluster's supervisor performs all I/O. */
 public record SupervisorContext(

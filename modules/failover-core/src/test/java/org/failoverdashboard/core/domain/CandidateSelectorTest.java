@@ -6,7 +6,7 @@ import java.util.List;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -12,7 +12,7 @@ import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

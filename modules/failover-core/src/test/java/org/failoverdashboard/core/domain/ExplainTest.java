@@ -15,7 +15,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 

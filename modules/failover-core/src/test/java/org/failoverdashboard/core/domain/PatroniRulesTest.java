@@ -12,7 +12,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

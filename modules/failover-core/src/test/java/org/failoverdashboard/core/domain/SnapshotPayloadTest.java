@@ -15,7 +15,7 @@ import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 

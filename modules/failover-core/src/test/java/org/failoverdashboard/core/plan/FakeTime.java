@@ -2,7 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** A clock that goes on by a step with every reading, and while somebody sleeps. */
 final class FakeTime implements Time {

@@ -8,7 +8,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 
 /**
  * A world whose primary lives, with a client that commits before every call wherever it may.

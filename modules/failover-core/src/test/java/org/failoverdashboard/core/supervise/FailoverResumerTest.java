@@ -17,7 +17,7 @@ import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -13,7 +13,7 @@ import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 
 /** Fake servers that log each operation, and fail it if they are down. */
 public final class FakeServers implements NodeOperations {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

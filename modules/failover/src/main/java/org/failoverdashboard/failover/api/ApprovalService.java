@@ -3,7 +3,7 @@ package org.failoverdashboard.failover.api;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,24 +41,24 @@ public interface ApprovalService {
    * Approves an operation.
    *
    * @param seenBytes the bytes at risk shown to the approver; null if unknown
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is
    *     unknown
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the approver
    *     requested it, the loss has grown, it is no longer pending, or another operation is running
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
   void approve(UUID operation, Actor person, @Nullable Long seenBytes, @Nullable String reason);
 
   /**
    * Denies an operation, or withdraws the caller's own.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is
    *     unknown
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it is no longer
    *     pending
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
   void deny(UUID operation, Actor by, @Nullable String reason);
 }

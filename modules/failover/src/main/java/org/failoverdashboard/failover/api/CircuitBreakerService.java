@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.api;
 
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** Shows and releases the mass-failover circuit breaker. */
@@ -12,10 +12,10 @@ public interface CircuitBreakerService {
    * Releases the breaker here at once, and on other instances within about a second. Later failures
    * can trip it again.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it has not
    *     tripped on this instance
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the release cannot be
+   * @throws org.failoverdashboard.common.ControlDatabaseException if the release cannot be
    *     stored; the breaker then stays tripped
    */
   CircuitBreakerState release(Actor by, @Nullable String reason);

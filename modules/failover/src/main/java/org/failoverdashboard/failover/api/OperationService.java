@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public interface OperationService {
   /**
    * Returns what this instance would decide now as the leader.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
    *     unknown
    */
@@ -55,12 +55,12 @@ public interface OperationService {
    * Stores an operation and returns its id.
    *
    * @param idempotencyKey optional; repeating a request with its key returns the existing id
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
    *     unknown
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if another
    *     operation is pending or running, or the key was used for another request
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
   default UUID submit(Request request, Actor by, @Nullable String idempotencyKey) {
     return submit(request, by, Set.of(by.name()), idempotencyKey);

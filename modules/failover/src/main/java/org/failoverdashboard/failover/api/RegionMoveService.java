@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +71,7 @@ public interface RegionMoveService {
    *
    * @param responsible the names of all users accountable for the request
    * @param idempotencyKey optional; repeating a request with its key returns the existing id
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #preview}
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, or if the
    *     key was used for another request

@@ -2,7 +2,7 @@ package org.failoverdashboard.failover.api;
 
 import java.time.Instant;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.api;
 
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 
 /** Checks that a user still has permission when their scheduled switchover is due. */
 @FunctionalInterface

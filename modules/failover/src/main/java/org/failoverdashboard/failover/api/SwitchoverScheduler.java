@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ public interface SwitchoverScheduler {
    *
    * @param responsible the names of all users accountable for the request
    * @param idempotencyKey optional; repeating a request with its key returns the existing id
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
    *     unknown
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if one is already
@@ -58,7 +58,7 @@ public interface SwitchoverScheduler {
   /**
    * Cancels a scheduled switchover.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it was already
    *     submitted
    */

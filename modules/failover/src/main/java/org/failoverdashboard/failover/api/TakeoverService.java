@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.api;
 
 import java.time.Duration;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +11,10 @@ public interface TakeoverService {
    * Makes this installation the cluster's manager.
    *
    * @return how long it waits for the other installation to notice
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if no other
    *     installation manages it
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
   Duration takeOver(Cluster cluster, Actor by, @Nullable String reason);
 }

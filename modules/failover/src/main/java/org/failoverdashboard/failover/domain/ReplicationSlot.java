@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.domain;
 
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,11 +13,11 @@ import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.failover.domain.DecisionRecordFilter;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.TokenBucket;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.TokenBucket;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Records the leader instance's decisions about a failing cluster with their snapshots, so that

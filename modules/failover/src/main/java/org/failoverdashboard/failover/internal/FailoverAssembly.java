@@ -69,20 +69,20 @@ import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
-import org.failoverdashboard.regions.api.time.TokenBucket;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.TokenBucket;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Wires the failover module together, with or without a container. The caller runs each {@link

@@ -27,14 +27,14 @@ import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** Produces the failover module's CDI beans. */
 @ApplicationScoped

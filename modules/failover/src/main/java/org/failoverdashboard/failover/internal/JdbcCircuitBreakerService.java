@@ -12,11 +12,11 @@ import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /** Stores releases of the mass-failover circuit breaker, so that every instance applies them. */

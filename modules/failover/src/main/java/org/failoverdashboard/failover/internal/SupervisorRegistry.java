@@ -27,7 +27,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one supervisor thread for each cluster in the inventory. */

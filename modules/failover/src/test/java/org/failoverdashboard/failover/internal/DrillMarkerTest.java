@@ -12,8 +12,8 @@ import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class DrillMarkerTest {

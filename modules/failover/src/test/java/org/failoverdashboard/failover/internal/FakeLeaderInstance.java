@@ -24,8 +24,8 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** A fake leader instance named {@code here}, with scripted observations. */

@@ -2,8 +2,8 @@ package org.failoverdashboard.failover.internal;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 
 /** The wall clock of the control database, and a monotonic one that moves when a test says so. */
 public final class PassingTime implements Time {

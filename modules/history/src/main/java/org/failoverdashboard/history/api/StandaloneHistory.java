@@ -24,9 +24,9 @@ import org.failoverdashboard.history.internal.past.InventoryReplay;
 import org.failoverdashboard.history.internal.samples.SampleRollup;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.history.internal.samples.SampleStore;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Gives CLI commands and benchmarks access to the history store without an application server. */

@@ -12,9 +12,9 @@ import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 
 /** Runs the event recording pipeline without an application server, for benchmarks. */
 public final class StandaloneRecorder implements AutoCloseable {

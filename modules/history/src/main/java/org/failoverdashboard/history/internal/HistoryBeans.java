@@ -56,12 +56,12 @@ import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.events.CurrentRequest;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** Produces the CDI beans of the history module and passes events to its recorders. */
 @ApplicationScoped

@@ -26,8 +26,8 @@ import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Runs the periodic sampling, rollup and retention tasks. Each instance has its own non-persistent

@@ -20,12 +20,12 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteService;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.regions.api.time.UuidV7;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.junit.jupiter.api.Test;
 
 /** What several people write on the same thing at the same time. */

@@ -20,7 +20,7 @@ import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

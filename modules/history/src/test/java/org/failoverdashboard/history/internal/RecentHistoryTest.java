@@ -12,7 +12,7 @@ import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class RecentHistoryTest {

@@ -14,10 +14,10 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.UuidV7;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 

@@ -16,11 +16,11 @@ import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
-import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.fixtures.ReadyDatabase;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -29,11 +29,11 @@ import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.failoverdashboard.history.internal.events.JdbcEventLog;
 import org.failoverdashboard.history.internal.incidents.JdbcIncidentService;
-import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.ReadyDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 
 /** History as one observer runs it, put together as in the container. */
 final class TestObserver implements AutoCloseable {

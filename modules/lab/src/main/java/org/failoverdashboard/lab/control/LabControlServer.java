@@ -20,7 +20,7 @@ import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabSecrets;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

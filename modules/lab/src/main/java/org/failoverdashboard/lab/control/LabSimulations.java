@@ -13,7 +13,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.control.LabCommands.Parameters;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

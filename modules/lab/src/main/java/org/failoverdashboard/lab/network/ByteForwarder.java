@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.failoverdashboard.lab.network.ProxyLinks.Jitter;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** One connection through a proxy: two pumps, one for each direction. */
 final class ProxiedConnection {

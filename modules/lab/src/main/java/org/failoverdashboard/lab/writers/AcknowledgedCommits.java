@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** The rows that were acknowledged to one client, in the order in which it learnt of it. */
 final class AcknowledgedCommits {

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Properties;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 
 /** A writer's connection to one node, through the proxy for clients. */
 public final class WriterSession implements AutoCloseable {

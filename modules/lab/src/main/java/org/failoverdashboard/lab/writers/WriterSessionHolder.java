@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a writer's session to one node open and reconnects after a failure. */

@@ -21,7 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.postgresql.PGConnection;
 
 /**

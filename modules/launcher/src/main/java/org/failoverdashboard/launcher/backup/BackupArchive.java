@@ -14,7 +14,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /** Reads and verifies a backup file. */
 final class BackupArchive implements AutoCloseable {

@@ -14,7 +14,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.MigrationVersion;

@@ -9,7 +9,7 @@ import org.failoverdashboard.embedded.StagedControlDatabase;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Upgrades the embedded control database to the current PostgreSQL major version by backup and

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Pauses all automatic actions in a restored database, because its terms and primaries may be out

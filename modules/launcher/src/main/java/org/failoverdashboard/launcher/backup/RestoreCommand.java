@@ -14,8 +14,8 @@ import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StartCommand;
 import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.UuidV7;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.UuidV7;
 import org.flywaydb.core.Flyway;
 
 /** Implements {@code ./failover restore}, which restores a backup and pauses every cluster. */

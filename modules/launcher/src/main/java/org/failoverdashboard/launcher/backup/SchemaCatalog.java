@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Reads the tables, columns and partitions of a control database from its system catalog. */
 final class SchemaCatalog {

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.network.TrustedCertificates;
+import org.failoverdashboard.common.network.TrustedCertificates;
 
 /**
  * A JSON REST client that authenticates with a bearer token from a file. The file is read for each

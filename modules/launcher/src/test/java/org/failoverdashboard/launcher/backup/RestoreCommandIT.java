@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
-import org.failoverdashboard.lab.fixture.TempDirectories;
+import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.StartCommand;
 import org.failoverdashboard.launcher.TestEnvironment;

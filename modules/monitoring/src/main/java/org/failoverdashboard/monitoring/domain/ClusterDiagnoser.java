@@ -12,8 +12,8 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,7 +13,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

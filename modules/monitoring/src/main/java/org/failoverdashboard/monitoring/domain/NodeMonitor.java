@@ -5,8 +5,8 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.Backoff;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Probes one node in a loop. Between probes it blocks on a socket read, so that it detects a closed

@@ -9,12 +9,12 @@ import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a request to simulate a fault, and reports all violations together. */

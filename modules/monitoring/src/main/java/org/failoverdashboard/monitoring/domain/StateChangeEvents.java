@@ -8,10 +8,10 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Creates history events from a change of a cluster view: node state changes, and writes that stall

@@ -7,8 +7,8 @@ import java.util.function.BiConsumer;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Backoff;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

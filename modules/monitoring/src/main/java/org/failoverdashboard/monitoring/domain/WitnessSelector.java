@@ -13,7 +13,7 @@ import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

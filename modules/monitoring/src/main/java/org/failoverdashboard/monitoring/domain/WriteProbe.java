@@ -8,7 +8,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

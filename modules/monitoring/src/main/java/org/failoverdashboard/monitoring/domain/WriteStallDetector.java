@@ -11,7 +11,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.text.UnitFormat;
 
 /**
  * Detects stalled writes on a responding primary, as pure functions.

@@ -13,7 +13,7 @@ import java.util.Locale;
 import javax.net.ssl.SSLException;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;

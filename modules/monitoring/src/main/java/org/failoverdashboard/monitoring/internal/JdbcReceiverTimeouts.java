@@ -14,7 +14,7 @@ import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes {@code wal_receiver_timeout} on standbys over their control connections. */

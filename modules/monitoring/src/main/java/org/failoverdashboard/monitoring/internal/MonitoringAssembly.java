@@ -7,8 +7,8 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 
 /**
  * Wires up the monitoring components, with or without a container. It has no timers: the caller

@@ -14,10 +14,10 @@ import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor;
 import org.failoverdashboard.monitoring.domain.StateChangeEvents;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** CDI producers for the monitoring services. */
 @ApplicationScoped

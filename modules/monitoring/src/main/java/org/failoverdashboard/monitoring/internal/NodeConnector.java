@@ -16,9 +16,9 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.SessionSettings;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.SessionSettings;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.postgresql.Driver;
 
 /** Opens direct, unpooled connections to monitored servers. */

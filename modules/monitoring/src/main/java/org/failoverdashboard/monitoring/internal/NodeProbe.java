@@ -19,8 +19,8 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

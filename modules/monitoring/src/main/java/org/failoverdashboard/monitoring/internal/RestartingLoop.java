@@ -1,8 +1,8 @@
 package org.failoverdashboard.monitoring.internal;
 
 import java.time.Duration;
-import org.failoverdashboard.regions.api.time.Backoff;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 
 /** Runs a monitoring loop until it is interrupted, and restarts it with backoff if it fails. */
 record RestartingLoop(Loop loop, Time time) implements Runnable {

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;

@@ -6,15 +6,15 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

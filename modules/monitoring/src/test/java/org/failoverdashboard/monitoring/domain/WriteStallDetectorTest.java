@@ -19,7 +19,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 /** Tests the detection of stalled writes, with a stall limit of 3 s and a test write every 5 s. */

@@ -1,13 +1,13 @@
 package org.failoverdashboard.monitoring.internal;
 
 import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.lab.fixture.NodeFixtures;
+import org.failoverdashboard.fixtures.FixedInventory;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.ServerTls;
+import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /** The inventory of one lab cluster whose first node is the published primary. */

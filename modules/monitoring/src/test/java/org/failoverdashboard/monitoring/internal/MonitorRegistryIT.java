@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;

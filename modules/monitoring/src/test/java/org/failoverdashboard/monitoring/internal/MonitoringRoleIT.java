@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
@@ -25,8 +25,8 @@ import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 final class MonitoringRoleIT {
-  private static final Path SCRIPT = Path.of("../../docs/roles.sql");
+  private static final Path SCRIPT = Path.of("../regions/src/main/sql/roles.sql");
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();

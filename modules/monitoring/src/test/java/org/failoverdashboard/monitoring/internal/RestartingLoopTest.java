@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class RestartingLoopTest {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.AfterAll;

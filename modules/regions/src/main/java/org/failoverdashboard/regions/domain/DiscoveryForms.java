@@ -17,8 +17,8 @@ import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ public final class DiscoveryForms {
   /**
    * Validates and returns the starting node.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    */
   public static DeclaredNode seed(DiscoveryForm form) {
     ViolationCollector violationCollector = new ViolationCollector("");
@@ -59,7 +59,7 @@ public final class DiscoveryForms {
   }
 
   /**
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when one is not
+   * @throws org.failoverdashboard.common.errors.InvalidInputException when one is not
    *     host:port
    */
   public static Map<String, HostPort> addresses(DiscoveryForm form) {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 
 /** Validates the consistency of the whole inventory after an edit. */
 final class InventoryConsistencyValidator {

@@ -28,11 +28,11 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplaceRegion;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.regions.domain.DeclaredInventory.Scope;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ public final class InventoryEditPlanner {
   }
 
   /**
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the object does not
    *     exist
    * @throws InventoryConflictException if the edit conflicts with the inventory

@@ -28,7 +28,7 @@ public final class PolicyValidator {
   /**
    * Applies the declared fields to a policy.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException listing every invalid
+   * @throws org.failoverdashboard.common.errors.InvalidInputException listing every invalid
    *     field
    */
   public static Policy changed(Policy otherwise, PolicyForm form) {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.regions.domain;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

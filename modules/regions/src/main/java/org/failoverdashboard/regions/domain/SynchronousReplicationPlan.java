@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.postgres.QuorumStandbyNames;
+import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 
 /**
  * The changes that enable synchronous replication on all nodes of a cluster.

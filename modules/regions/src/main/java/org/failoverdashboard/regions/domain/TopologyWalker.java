@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.jspecify.annotations.Nullable;
 

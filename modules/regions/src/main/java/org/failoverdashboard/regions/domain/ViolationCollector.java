@@ -2,8 +2,8 @@ package org.failoverdashboard.regions.domain;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 

@@ -13,10 +13,10 @@ import org.failoverdashboard.regions.api.edits.InventoryChange.What;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
-import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.IdGenerator;
 
 /** Converts inventory changes to history events. */
 @Dependent

@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.jspecify.annotations.Nullable;

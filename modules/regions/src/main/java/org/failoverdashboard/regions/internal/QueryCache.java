@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.failoverdashboard.regions.api.SingletonBean;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.regions.api.edits.QueryCacheStats;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Caches the results of frequent inventory queries for a few seconds.

@@ -2,7 +2,7 @@ package org.failoverdashboard.regions.internal;
 
 import jakarta.persistence.Embeddable;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.internal.QueryCache.Query;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
 /** Keeps the last ten minutes of samples in memory to fill charts when a page opens. */

@@ -9,7 +9,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,8 +15,8 @@ import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 
 /** Tracks which Failover Dashboard components are unavailable or blocked. */

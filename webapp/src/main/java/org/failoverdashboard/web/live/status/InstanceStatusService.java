@@ -16,7 +16,7 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 
 /**

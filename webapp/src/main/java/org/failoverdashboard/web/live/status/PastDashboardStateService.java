@@ -14,7 +14,7 @@ import org.failoverdashboard.history.api.past.PastNode;
 import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.rest.TimestampParser;
 

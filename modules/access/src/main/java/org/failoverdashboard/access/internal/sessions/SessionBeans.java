@@ -19,12 +19,12 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** CDI producers for sessions and token signing keys. */
 @ApplicationScoped

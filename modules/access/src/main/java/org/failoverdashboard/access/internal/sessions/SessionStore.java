@@ -21,7 +21,7 @@ import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
 import org.failoverdashboard.access.internal.AccessEventRecorder;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Stores sessions and refresh tokens in the control database. */

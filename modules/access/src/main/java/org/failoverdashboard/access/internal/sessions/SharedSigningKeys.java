@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SigningKeyRotation;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Caches and rotates the token signing keys in the control database. Until they can be read, the

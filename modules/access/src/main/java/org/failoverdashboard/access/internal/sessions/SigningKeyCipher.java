@@ -11,8 +11,8 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.access.api.TokenSigningKey;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 
 /**
  * Generates, encrypts and decrypts signing key pairs. Both halves are encrypted together, which

@@ -9,8 +9,8 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessionService;
 import org.failoverdashboard.access.api.SessionService;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 

@@ -22,11 +22,11 @@ import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.access.domain.RefreshToken;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Manages user sessions in the control database and caches revocations in memory. */

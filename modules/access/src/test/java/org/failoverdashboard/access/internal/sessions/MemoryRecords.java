@@ -16,7 +16,7 @@ import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of sessions, and the clock of their database. */

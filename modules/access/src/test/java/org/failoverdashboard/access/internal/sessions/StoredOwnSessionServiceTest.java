@@ -16,10 +16,10 @@ import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
-import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.junit.jupiter.api.Test;
 
 class StoredOwnSessionServiceTest {

@@ -23,9 +23,9 @@ import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
-import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class StoredSessionServiceTest {

@@ -10,11 +10,11 @@ import org.failoverdashboard.core.domain.RegionOutageDetector;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.supervise.fleet;
 
 import java.time.Duration;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

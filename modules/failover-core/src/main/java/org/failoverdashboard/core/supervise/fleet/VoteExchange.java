@@ -9,10 +9,10 @@ import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Exchanges votes on a primary's health with the other instances. It does so when the policy

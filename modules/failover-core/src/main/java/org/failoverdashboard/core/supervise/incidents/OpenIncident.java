@@ -20,9 +20,9 @@ import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

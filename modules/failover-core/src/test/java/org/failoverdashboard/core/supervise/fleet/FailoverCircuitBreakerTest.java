@@ -9,8 +9,8 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class FailoverCircuitBreakerTest {

@@ -16,7 +16,7 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

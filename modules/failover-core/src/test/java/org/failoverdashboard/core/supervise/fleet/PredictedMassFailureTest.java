@@ -11,7 +11,7 @@ import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Test;
 
 /** Tests that hypothetical failures affect only the circuit breaker's prediction. */

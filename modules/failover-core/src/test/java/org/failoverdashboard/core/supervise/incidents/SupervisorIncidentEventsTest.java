@@ -15,9 +15,9 @@ import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.regions.api.ControlDatabase.State;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.ControlDatabase.State;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** Tests the events of an incident whose primary failed 60,010 ms ago. */

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** A test clock that runs scripted changes while an operation waits. */
 final class ScriptedClock implements Time {

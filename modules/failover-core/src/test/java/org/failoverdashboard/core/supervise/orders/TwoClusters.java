@@ -21,7 +21,7 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;

@@ -5,10 +5,10 @@ import java.sql.SQLException;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Provides transactions, error translation and idempotency lookups for the control database. */

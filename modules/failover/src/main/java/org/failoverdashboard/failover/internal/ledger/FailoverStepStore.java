@@ -19,8 +19,8 @@ import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the intent of each failover step before the step is executed. */

@@ -32,7 +32,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Stores terms and failovers in the control database through JDBC. */

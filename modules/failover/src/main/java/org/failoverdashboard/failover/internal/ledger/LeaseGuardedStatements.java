@@ -12,7 +12,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**

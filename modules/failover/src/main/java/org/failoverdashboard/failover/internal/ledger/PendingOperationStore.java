@@ -15,7 +15,7 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;

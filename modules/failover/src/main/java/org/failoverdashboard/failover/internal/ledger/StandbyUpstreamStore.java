@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 
 /** Stores each standby's {@code primary_conninfo}, encrypted. */
 public final class StandbyUpstreamStore implements ReplicationSlotReconciler.NodeSettingStore {

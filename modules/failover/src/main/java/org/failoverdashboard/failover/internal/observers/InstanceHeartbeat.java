@@ -9,8 +9,8 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

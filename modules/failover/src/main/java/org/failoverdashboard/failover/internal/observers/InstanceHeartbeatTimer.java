@@ -16,7 +16,7 @@ import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
-import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabase;
 
 /** Writes this instance's heartbeat every second. */
 @Singleton

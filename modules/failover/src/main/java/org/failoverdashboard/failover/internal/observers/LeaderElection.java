@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**

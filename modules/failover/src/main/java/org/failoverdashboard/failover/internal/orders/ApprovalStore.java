@@ -11,10 +11,10 @@ import javax.sql.DataSource;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Stores approvals and denials of operations in the control database. */
 public final class ApprovalStore {

@@ -16,9 +16,9 @@ import org.failoverdashboard.failover.internal.orders.ApprovalStore.Asked;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /**

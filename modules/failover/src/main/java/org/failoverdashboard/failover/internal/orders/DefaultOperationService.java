@@ -16,15 +16,15 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.secrets.Sha256;
-import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requested operations, and reads their results. */

@@ -4,7 +4,7 @@ import java.util.UUID;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
-import org.failoverdashboard.regions.api.time.IdGenerator;
+import org.failoverdashboard.common.time.IdGenerator;
 
 /**
  * Requests the switchover back after a drill, once the former primary streams again.

@@ -7,11 +7,11 @@ import java.util.Set;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.OperationService.Request;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /** Validates an operation request and reports all violations at once. */

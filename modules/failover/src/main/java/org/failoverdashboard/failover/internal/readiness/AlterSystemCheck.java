@@ -18,8 +18,8 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
-import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is

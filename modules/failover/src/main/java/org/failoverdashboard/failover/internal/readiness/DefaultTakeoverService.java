@@ -10,10 +10,10 @@ import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.text.ReasonValidator;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /**

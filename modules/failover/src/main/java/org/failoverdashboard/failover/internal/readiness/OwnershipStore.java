@@ -14,10 +14,10 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Stores and caches the installation id and its cluster ownership records. */
 public final class OwnershipStore {

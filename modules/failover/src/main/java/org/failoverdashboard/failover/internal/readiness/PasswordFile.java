@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ConnectionString;
 
 /**
  * Reads the hosts and ports in a standby's password file, if the role may read server files. Lines

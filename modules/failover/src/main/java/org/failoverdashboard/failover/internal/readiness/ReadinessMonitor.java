@@ -39,13 +39,13 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the readiness checks of every cluster periodically and caches the results. */

@@ -18,10 +18,10 @@ import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
-import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
 
 /**
  * The read-only SQL queries behind the readiness checks. Each returns three text columns, defined

@@ -16,7 +16,7 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Finds databases with unlogged tables, which are not replicated. This needs one connection per

@@ -15,7 +15,7 @@ import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -22,8 +22,8 @@ import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Implements the node operations over JDBC. It handles promotion and test writes itself, and

@@ -16,7 +16,7 @@ import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the physical replication slots of servers. */

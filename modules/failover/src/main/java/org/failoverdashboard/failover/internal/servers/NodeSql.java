@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 

@@ -35,10 +35,10 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.network.TrustedCertificates;
-import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.network.ForbiddenAddresses;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**

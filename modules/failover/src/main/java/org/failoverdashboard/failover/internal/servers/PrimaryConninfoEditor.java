@@ -23,9 +23,9 @@ import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
-import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.time.Time;
 import org.postgresql.util.PSQLException;
 
 /** Reads, repoints and restores the {@code primary_conninfo} of standbys. */

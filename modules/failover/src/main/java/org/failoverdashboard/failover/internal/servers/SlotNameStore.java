@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Stores each node's last known replication slot name in the control database. */
 public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {

@@ -22,9 +22,9 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.monitoring.api.sql.StandbyTimelineSql;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

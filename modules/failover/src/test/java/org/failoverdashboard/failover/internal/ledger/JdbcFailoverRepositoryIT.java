@@ -31,17 +31,17 @@ import org.failoverdashboard.failover.internal.observers.LeaderElection;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
-import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */

@@ -16,15 +16,15 @@ import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverLogException.Kind;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.lab.fixture.PlaintextCipher;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.fixtures.FixedInventory;
+import org.failoverdashboard.fixtures.PlaintextCipher;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Two test instances that compete for the lease of one control database. */

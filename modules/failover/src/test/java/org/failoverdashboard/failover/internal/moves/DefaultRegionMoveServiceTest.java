@@ -20,7 +20,7 @@ import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
 import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService.MoveScope;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

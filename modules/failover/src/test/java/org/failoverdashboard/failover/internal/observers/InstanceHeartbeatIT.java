@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.UUID;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.internal.OneCluster;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

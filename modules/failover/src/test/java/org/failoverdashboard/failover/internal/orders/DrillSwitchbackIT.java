@@ -13,8 +13,8 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.UuidV7;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
+import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,14 +29,14 @@ import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.NodeFixtures;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
     standby = lab.nodes().get(1);
     execute(
         primary,
-        Files.readString(Path.of("../../docs/roles.sql")),
+        Files.readString(Path.of("../regions/src/main/sql/roles.sql")),
         "create role actor login password 'a'",
         "grant failover_act to actor");
     awaitAnswer(standby, "select count(*) from pg_roles where rolname = 'actor'", "1");

@@ -3,7 +3,7 @@ package org.failoverdashboard.failover.internal.readiness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
+import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ final class OwnershipMarkerWriterIT {
     standby = cluster.nodes().get(1);
     execute(
         primary,
-        Files.readString(Path.of("../../docs/roles.sql")),
+        Files.readString(Path.of("../regions/src/main/sql/roles.sql")),
         "create role actor login password 'a'",
         "grant failover_act to actor",
         "create role other login password 'a'",

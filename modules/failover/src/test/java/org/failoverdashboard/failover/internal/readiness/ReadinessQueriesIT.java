@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
+import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,11 +28,11 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -67,7 +67,7 @@ final class ReadinessQueriesIT {
     standby = cluster.nodes().get(1);
     execute(
         primary,
-        Files.readString(Path.of("../../docs/roles.sql")),
+        Files.readString(Path.of("../regions/src/main/sql/roles.sql")),
         "create role stranger login password 's'",
         "create role watcher login password 'w'",
         "grant failover_watch to watcher",

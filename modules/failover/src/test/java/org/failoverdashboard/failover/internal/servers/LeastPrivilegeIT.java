@@ -7,7 +7,7 @@ import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.awaitSetting;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
+import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -27,9 +27,9 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.time.SystemTime;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("slow")
 final class LeastPrivilegeIT {
-  private static final Path SCRIPT = Path.of("../../docs/roles.sql");
+  private static final Path SCRIPT = Path.of("../regions/src/main/sql/roles.sql");
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();

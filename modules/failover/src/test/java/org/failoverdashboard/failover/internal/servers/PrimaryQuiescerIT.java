@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.lab.fixture.NodeFixtures.node;
+import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.IOException;
 import java.sql.Connection;

@@ -50,7 +50,7 @@ class RejoinScriptIT {
 
   @BeforeEach
   void give() throws Exception {
-    Files.copy(Path.of("../../docs/rejoin.sh"), directory.resolve("rejoin.sh"));
+    Files.copy(Path.of("../failover/src/main/bash/rejoin.sh"), directory.resolve("rejoin.sh"));
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     if (isRoot()) {
       run(List.of("chown", "-R", "postgres", directory.toString()));

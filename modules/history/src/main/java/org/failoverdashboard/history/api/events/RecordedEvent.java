@@ -1,6 +1,6 @@
 package org.failoverdashboard.history.api.events;
 
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * An event with its position in the event store. It is also fired as a CDI event when this instance

@@ -1,8 +1,8 @@
 package org.failoverdashboard.history.api.incidents;
 
 import java.util.UUID;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**

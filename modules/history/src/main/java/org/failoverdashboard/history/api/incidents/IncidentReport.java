@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**

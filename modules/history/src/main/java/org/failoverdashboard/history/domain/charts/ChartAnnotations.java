@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Derives chart annotations from a cluster's events, with one per incident or restart. */

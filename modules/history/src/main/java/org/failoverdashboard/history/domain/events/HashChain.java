@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**

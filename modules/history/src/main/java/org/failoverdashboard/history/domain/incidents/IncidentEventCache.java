@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /** Caches the events of recent and open incidents, without duplicates. Not thread-safe. */
 public final class IncidentEventCache {

@@ -17,7 +17,7 @@ import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the state of an incident from its events. */

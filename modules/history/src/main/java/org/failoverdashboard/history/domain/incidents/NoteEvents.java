@@ -12,9 +12,9 @@ import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Done;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Note;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Validates incident notes and follow-ups, and converts them to and from events. */

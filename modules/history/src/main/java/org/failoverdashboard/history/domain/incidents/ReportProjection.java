@@ -12,7 +12,7 @@ import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Note;
 import org.failoverdashboard.history.api.incidents.IncidentReport.RuleDecision;
 import org.failoverdashboard.history.api.incidents.IncidentReport.StepTaken;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

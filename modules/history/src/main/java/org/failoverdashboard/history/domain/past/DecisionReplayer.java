@@ -18,7 +18,7 @@ import org.failoverdashboard.history.api.past.DecisionReplay;
 import org.failoverdashboard.history.api.past.DecisionReplay.Step;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;

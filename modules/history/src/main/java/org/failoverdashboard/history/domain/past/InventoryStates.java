@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
 import org.failoverdashboard.history.domain.events.PayloadJson;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;

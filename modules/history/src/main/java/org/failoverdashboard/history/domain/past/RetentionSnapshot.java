@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

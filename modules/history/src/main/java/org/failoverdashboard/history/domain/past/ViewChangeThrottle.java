@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.time.TokenBucket;
+import org.failoverdashboard.common.time.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /**

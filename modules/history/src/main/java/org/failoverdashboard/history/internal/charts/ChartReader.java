@@ -25,10 +25,10 @@ import org.failoverdashboard.history.domain.charts.LagOnsetFinder;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.charts.ChartAnnotations;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Reads charts from stored samples at a resolution that suits the time range. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.incidents.HistoryReadSource;
 import org.failoverdashboard.history.domain.charts.ReplicaLagEstimator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

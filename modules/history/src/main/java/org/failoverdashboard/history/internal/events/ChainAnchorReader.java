@@ -8,7 +8,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Reads the anchors at which hash chains start after retention, and checks them against the

@@ -19,8 +19,8 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.regions.api.events.CurrentRequest;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Appends to the {@code event} table.

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.regions.api.SingletonBean;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * A bounded queue of events waiting to be stored, with one producer at a time and one consumer.

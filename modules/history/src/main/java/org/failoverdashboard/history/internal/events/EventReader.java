@@ -11,9 +11,9 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.regions.api.SingletonBean;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the table {@code event}. */

@@ -2,8 +2,8 @@ package org.failoverdashboard.history.internal.events;
 
 import jakarta.inject.Inject;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.SingletonBean;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Adds new events to the in-memory history and the write queue. View events are only queued.

@@ -14,7 +14,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Loads recent events into memory at startup, then polls for events appended by any instance. Used

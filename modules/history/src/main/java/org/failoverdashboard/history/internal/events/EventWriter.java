@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Backoff;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Writes queued events to the store and loads the events of other instances into memory.

@@ -18,7 +18,7 @@ import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.ChainAnchorReader.Anchor;
-import org.failoverdashboard.regions.api.secrets.Sha256;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**

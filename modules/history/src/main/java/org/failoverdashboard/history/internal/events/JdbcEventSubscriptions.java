@@ -10,8 +10,8 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.regions.api.SingletonBean;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Stores subscription positions in the control database.

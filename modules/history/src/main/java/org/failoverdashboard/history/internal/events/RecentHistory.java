@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Caches recent events and recent or open incidents, including events that are not yet stored.

@@ -19,7 +19,7 @@ import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Serves recent incidents from memory and older ones from the store. */

@@ -17,11 +17,11 @@ import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.regions.api.SingletonBean;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Computes reliability statistics from stored and in-memory incidents. */

@@ -12,8 +12,8 @@ import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.InventoryStates;
 import org.failoverdashboard.history.domain.past.RetentionSnapshot;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Rebuilds the inventory from events and compares it with the inventory tables. */
 public final class InventoryReplay {

@@ -11,7 +11,7 @@ import org.failoverdashboard.history.api.past.DecisionReplayService;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.past.ProfileReplay;
 import org.failoverdashboard.history.domain.past.DecisionReplayer;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /** Replays stored decision snapshots. It deserializes one at a time to limit memory use. */

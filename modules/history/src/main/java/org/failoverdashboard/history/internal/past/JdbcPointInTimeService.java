@@ -28,10 +28,10 @@ import org.failoverdashboard.history.domain.past.PointInTimeProjection.Existence
 import org.failoverdashboard.history.domain.past.PastRegions;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Reconstructs past states from stored views, events and samples. */

@@ -20,7 +20,7 @@ import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.past.PointInTimeProjection;
 import org.failoverdashboard.history.domain.past.PointInTimeProjection.Series;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads node metrics at a past time, at the finest resolution still retained. */

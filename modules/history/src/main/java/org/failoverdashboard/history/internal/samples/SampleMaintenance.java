@@ -14,9 +14,9 @@ import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
-import org.failoverdashboard.regions.api.SingletonBean;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Runs partition creation, rollup and retention for samples. All instances can run it safely.

@@ -10,7 +10,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Creates and drops sample partitions through database functions, so that the application needs no

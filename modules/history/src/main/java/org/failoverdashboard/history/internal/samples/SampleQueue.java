@@ -9,7 +9,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.charts.NodeSample;
-import org.failoverdashboard.regions.api.SingletonBean;
+import org.failoverdashboard.common.SingletonBean;
 
 /** A bounded queue of samples waiting to be stored. A full queue drops and counts new samples. */
 @SingletonBean

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.SampleResolution;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Aggregates raw samples into minute and hour rollups. Several instances may run it concurrently.

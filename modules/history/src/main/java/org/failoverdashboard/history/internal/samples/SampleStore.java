@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Writes queued samples to the store.

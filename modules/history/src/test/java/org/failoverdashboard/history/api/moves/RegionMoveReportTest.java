@@ -18,7 +18,7 @@ import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.moves.RegionMoveReport.Outage;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Test;
 
 class RegionMoveReportTest {

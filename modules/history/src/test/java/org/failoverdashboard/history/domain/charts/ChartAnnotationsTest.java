@@ -10,8 +10,8 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class ChartAnnotationsTest {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
-import org.failoverdashboard.regions.api.events.CurrentRequest;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** What belongs together, and what led to what. */

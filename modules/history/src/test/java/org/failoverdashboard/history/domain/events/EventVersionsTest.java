@@ -28,7 +28,7 @@ import org.failoverdashboard.history.domain.incidents.ReportProjection;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -11,8 +11,8 @@ import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class IncidentProjectionTest {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 class ViewChangeThrottleTest {

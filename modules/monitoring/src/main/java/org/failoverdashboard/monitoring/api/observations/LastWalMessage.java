@@ -2,7 +2,7 @@ package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

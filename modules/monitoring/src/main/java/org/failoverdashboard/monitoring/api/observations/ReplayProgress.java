@@ -2,7 +2,7 @@ package org.failoverdashboard.monitoring.api.observations;
 
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

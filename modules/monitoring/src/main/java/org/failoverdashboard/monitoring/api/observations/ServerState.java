@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

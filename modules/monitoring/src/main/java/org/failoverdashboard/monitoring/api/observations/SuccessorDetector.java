@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package org.failoverdashboard.monitoring.api.observations;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

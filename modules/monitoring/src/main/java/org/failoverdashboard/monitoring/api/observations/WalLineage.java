@@ -2,7 +2,7 @@ package org.failoverdashboard.monitoring.api.observations;
 
 import java.util.Optional;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory.Ended;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 
 /**
  * A server's timeline history and WAL position, used to detect divergence.

@@ -3,7 +3,7 @@ package org.failoverdashboard.monitoring.api.simulation;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 
 /**
  * Starts, stops and lists fault simulations. Each expires automatically and is shown by all
@@ -16,10 +16,10 @@ public interface FaultSimulationService {
   /**
    * Starts a simulation.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if too many are
    *     running, or the lab refuses
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be recorded
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be recorded
    */
   Simulation start(SimulationForm form, Actor by);
 
@@ -27,7 +27,7 @@ public interface FaultSimulationService {
    * Stops a simulation early.
    *
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if it is not running
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be recorded
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be recorded
    */
   void stop(UUID id, Actor by);
 
@@ -35,7 +35,7 @@ public interface FaultSimulationService {
    * Stops all simulations.
    *
    * @return how many were stopped
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be recorded
+   * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be recorded
    */
   int stopAll(Actor by);
 

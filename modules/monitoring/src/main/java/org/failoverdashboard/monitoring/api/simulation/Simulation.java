@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.text.UnitFormat;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

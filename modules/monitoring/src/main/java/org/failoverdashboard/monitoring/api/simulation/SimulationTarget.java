@@ -1,7 +1,7 @@
 package org.failoverdashboard.monitoring.api.simulation;
 
 import java.util.Optional;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.DomainEvent;
 
 /** The node, link or region on which a fault is simulated. {@link #word} is its text form. */
 public sealed interface SimulationTarget {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Caches the cluster views that other instances publish through Redis.

@@ -20,7 +20,7 @@ import org.failoverdashboard.monitoring.internal.MonitoringTimers;
 import org.failoverdashboard.monitoring.internal.redis.ViewWriteQueue.ViewChangeFilter;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 
 /** CDI producers and listeners for sharing state through Redis. */
 @ApplicationScoped

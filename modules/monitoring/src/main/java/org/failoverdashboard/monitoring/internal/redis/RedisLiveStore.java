@@ -18,7 +18,7 @@ import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RBucket;
 import org.redisson.api.RedissonClient;

@@ -16,7 +16,7 @@ import jakarta.inject.Inject;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 
 /**
  * Starts and stops Redis sharing with the application, and renews shared views before they expire.

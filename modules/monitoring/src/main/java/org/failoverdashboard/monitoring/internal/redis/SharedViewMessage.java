@@ -25,7 +25,7 @@ import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 
 /**
  * The JSON message in which an instance shares its view of a cluster and its failed probes.

@@ -21,16 +21,16 @@ import org.failoverdashboard.monitoring.domain.SimulationValidator;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
 import org.failoverdashboard.monitoring.internal.simulation.LabControlClient.LabRefusedException;
 import org.failoverdashboard.monitoring.internal.simulation.SimulationStore.End;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /**
  * Manages the running fault simulations. They are stored in the control database, which each

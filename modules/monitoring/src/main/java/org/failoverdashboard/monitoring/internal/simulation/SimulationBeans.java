@@ -13,11 +13,11 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService.SimulationsChanged;
 import org.failoverdashboard.monitoring.internal.simulation.RunningSimulations.SimulationDependencies;
-import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.time.IdGenerator;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 
 /** CDI producer for the fault simulation service. */
 @ApplicationScoped

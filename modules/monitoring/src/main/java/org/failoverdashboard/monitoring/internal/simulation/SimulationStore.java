@@ -14,8 +14,8 @@ import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
-import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Stores fault simulations in the control database, where all instances can see them. */
 final class SimulationStore {

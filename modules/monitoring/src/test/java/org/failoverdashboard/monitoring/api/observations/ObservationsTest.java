@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
 
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
-import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.failoverdashboard.monitoring.ServerStates.primary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;

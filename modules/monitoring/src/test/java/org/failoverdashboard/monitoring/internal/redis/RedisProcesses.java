@@ -14,8 +14,8 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.common.time.Time;
 
 /** Runs real Redis processes as a Sentinel group or a Redis Cluster. */
 final class RedisProcesses implements AutoCloseable {

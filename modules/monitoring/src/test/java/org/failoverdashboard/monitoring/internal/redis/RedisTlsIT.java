@@ -12,7 +12,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;

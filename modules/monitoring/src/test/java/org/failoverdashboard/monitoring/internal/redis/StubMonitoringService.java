@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 
 /** A monitoring stub that serves the observations of one {@link ObservationScenario}. */
 record StubMonitoringService(ObservationScenario scene) implements MonitoringService {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.regions.api.edits;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.jspecify.annotations.Nullable;
 

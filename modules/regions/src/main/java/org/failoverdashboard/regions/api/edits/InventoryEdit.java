@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 

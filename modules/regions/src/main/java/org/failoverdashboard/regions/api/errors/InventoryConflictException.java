@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.api.errors;
 
-import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 
 /** Thrown when an edit conflicts with the current inventory. Nothing was changed. */
 public class InventoryConflictException extends RuntimeException {

@@ -2,8 +2,8 @@ package org.failoverdashboard.regions.api.inventory;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.network.ServerTls;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 
 /**
  * Provides the monitored regions and clusters. It is served from memory, so it remains available

@@ -1,6 +1,6 @@
 package org.failoverdashboard.regions.api.inventory;
 
-import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

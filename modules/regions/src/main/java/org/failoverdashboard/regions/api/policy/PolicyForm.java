@@ -3,7 +3,7 @@ package org.failoverdashboard.regions.api.policy;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.domain.PolicyValidator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package org.failoverdashboard.regions.api.postgres;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 
 /** Checks the privileges of Failover Dashboard's role on a monitored node. */
 public interface NodePrivilegeService {

@@ -1,10 +1,10 @@
 package org.failoverdashboard.regions.api.postgres;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.common.events.Actor;
 
 /** Enables and reverts synchronous replication for a cluster, for failover without data loss. */
 public interface SynchronousReplicationService {

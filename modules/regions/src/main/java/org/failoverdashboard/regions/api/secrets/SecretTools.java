@@ -1,5 +1,7 @@
 package org.failoverdashboard.regions.api.secrets;
 
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

@@ -12,8 +12,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.domain.PasswordReference;
 import org.jspecify.annotations.Nullable;
 

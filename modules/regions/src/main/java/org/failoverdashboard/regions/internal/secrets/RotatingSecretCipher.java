@@ -3,8 +3,8 @@ package org.failoverdashboard.regions.internal.secrets;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretCipher;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 
 /**
  * Encrypts with the configured secret key and, during a rotation, also decrypts with the previous

@@ -3,7 +3,7 @@ package org.failoverdashboard.regions.internal.secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
-import org.failoverdashboard.regions.api.network.CidrRange;
+import org.failoverdashboard.common.network.ForbiddenAddresses;
+import org.failoverdashboard.common.network.CidrRange;
 
 /**
  * Restricts the addresses that nodes may have, to prevent server-side request forgery.

@@ -7,13 +7,13 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Properties;
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.network.ServerTls;
-import org.failoverdashboard.regions.api.postgres.SessionSettings;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.postgres.SessionSettings;
 import org.postgresql.Driver;
 
 /** Opens short-lived JDBC connections to nodes for discovery, validation and setup. */

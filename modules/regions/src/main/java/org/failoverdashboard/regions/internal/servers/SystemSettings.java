@@ -6,8 +6,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
 import java.util.Set;
-import org.failoverdashboard.regions.api.postgres.FileSettingsSql;
-import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 

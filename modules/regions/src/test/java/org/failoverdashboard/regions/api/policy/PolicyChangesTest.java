@@ -3,7 +3,7 @@ package org.failoverdashboard.regions.api.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.junit.jupiter.api.Test;
 
 class PolicyChangesTest {

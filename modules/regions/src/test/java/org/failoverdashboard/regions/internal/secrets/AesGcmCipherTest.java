@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.junit.jupiter.api.Test;
 
 class AesGcmCipherTest {

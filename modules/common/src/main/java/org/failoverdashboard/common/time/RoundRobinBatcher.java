@@ -1,0 +1,45 @@
+package org.failoverdashboard.common.time;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/**
+ * Splits periodic work into rotating batches to avoid load spikes.
+ *
+ * <p>Invariant: each item appears exactly once per full rotation, even if other items are added or
+ * removed.
+ */
+public final class RoundRobinBatcher {
+  private final int count;
+  private final AtomicInteger next = new AtomicInteger();
+
+  /**
+   * @param count at least one
+   */
+  public RoundRobinBatcher(int count) {
+    this.count = count;
+  }
+
+  /** Returns the next batch. */
+  public <T extends Object> List<T> next(Collection<T> all) {
+    return next(all, one -> one);
+  }
+
+  /**
+   * Returns the next batch.
+   *
+   * @param id returns an item's stable identity
+   */
+  public <T extends Object> List<T> next(Collection<T> all, Function<T, Object> id) {
+    int turn = Math.floorMod(next.getAndIncrement(), count);
+    return all.stream().filter(one -> Math.floorMod(spread(id.apply(one)), count) == turn).toList();
+  }
+
+  /** Mixes the hash, because ids created close together differ in few bits. */
+  private static int spread(Object id) {
+    int hash = id.hashCode() * 0x9E37_79B1;
+    return hash ^ hash >>> 16;
+  }
+}

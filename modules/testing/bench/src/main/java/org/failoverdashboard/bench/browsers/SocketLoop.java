@@ -1,0 +1,155 @@
+package org.failoverdashboard.bench.browsers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.failoverdashboard.common.time.Time;
+
+/** Reads many WebSockets on one thread, to keep the load generator's CPU usage low. */
+final class SocketLoop implements AutoCloseable {
+  private static final int BUFFER = 1 << 18;
+
+  /**
+   * A browser is another machine. Here the program would pay for waking this thread with each frame
+   * that it sends; so what comes within a moment is read together, and counts as received then.
+   */
+  private static final Duration MOMENT = Duration.ofMillis(1);
+
+  private final Selector selector;
+  private final Time time;
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+  private final ParsedFrameCache seen = new ParsedFrameCache();
+  private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
+  private FrameCounts tally = new FrameCounts();
+  private long nowMicros;
+
+  private SocketLoop(Selector selector, Time time) {
+    this.selector = selector;
+    this.time = time;
+  }
+
+  static SocketLoop start(String name, Time time) {
+    try {
+      SocketLoop loop = new SocketLoop(Selector.open(), time);
+      Thread.ofPlatform().daemon().name(name).start(loop::run);
+      return loop;
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot listen", e);
+    }
+  }
+
+  /** Where it counts; for the thread of this loop only. */
+  FrameCounts tally() {
+    return tally;
+  }
+
+  ParsedFrameCache seen() {
+    return seen;
+  }
+
+  /** When what is being read was read, in µs since 1970. */
+  long nowMicros() {
+    return nowMicros;
+  }
+
+  /**
+   * What was received since the last call. The thread that counts hands it over between two reads:
+   * nothing is counted twice, and nothing falls between two tallies.
+   */
+  CompletableFuture<FrameCounts> restart() {
+    CompletableFuture<FrameCounts> counted = new CompletableFuture<>();
+    order(() -> {
+      FrameCounts before = tally;
+      tally = new FrameCounts();
+      counted.complete(before);
+    });
+    return counted;
+  }
+
+  void add(BrowserSocket listener, ByteBuffer begun) {
+    order(() -> {
+      try {
+        listener.channel().configureBlocking(false);
+        listener.channel().register(selector, SelectionKey.OP_READ, listener);
+        nowMicros = micros();
+        listener.take(begun);
+      } catch (IOException e) {
+        listener.closed("not reachable: " + e.getMessage());
+      }
+    });
+  }
+
+  /** From now on it reads nothing, as a suspended browser; or it reads again. */
+  void reads(BrowserSocket listener, boolean reads) {
+    order(() -> {
+      SelectionKey key = listener.channel().keyFor(selector);
+      if (key != null && key.isValid()) {
+        key.interestOps(reads ? SelectionKey.OP_READ : 0);
+      }
+    });
+  }
+
+  private void order(Runnable order) {
+    orders.add(order);
+    selector.wakeup();
+  }
+
+  private void run() {
+    try {
+      while (selector.isOpen()) {
+        time.sleep(MOMENT);
+        selector.select(this::read);
+        for (Runnable order = orders.poll(); order != null; order = orders.poll()) {
+          order.run();
+        }
+      }
+    } catch (IOException | ClosedSelectorException ended) {
+      // The end of the benchmark.
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void read(SelectionKey key) {
+    BrowserSocket listener = (BrowserSocket) key.attachment();
+    try {
+      buffer.clear();
+      int count = listener.channel().read(buffer);
+      if (count < 0) {
+        listener.closed("the connection ended");
+        key.cancel();
+        return;
+      }
+      nowMicros = micros();
+      listener.take(buffer.flip());
+    } catch (IOException gone) {
+      listener.closed("the connection broke: " + gone.getMessage());
+      key.cancel();
+    }
+  }
+
+  private long micros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, time.now());
+  }
+
+  @Override
+  public void close() {
+    try {
+      for (SelectionKey key : selector.keys()) {
+        key.channel().close();
+      }
+      selector.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

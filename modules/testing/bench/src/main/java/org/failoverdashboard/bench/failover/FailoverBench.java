@@ -1,0 +1,187 @@
+package org.failoverdashboard.bench.failover;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
+import org.failoverdashboard.lab.DemoTopology;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.network.RegionLatency;
+import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.lab.writers.LocalWriters;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.StateDirectory;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.common.postgres.Sql;
+
+/**
+ * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure
+ * under write load and waits for the failover and the rejoin.
+ */
+public final class FailoverBench {
+  static final String[] REGIONS = {"eu-central-1", "us-east-1", "ap-southeast-2"};
+  private static final Duration WRITE_EVERY = Duration.ofMillis(10);
+  private static final Duration LOCAL_EVERY = Duration.ofMillis(20);
+  private static final Duration LOCAL_PATIENCE = Duration.ofSeconds(2);
+
+  private final FailoverSettings settings;
+  private final CommandContext commandContext;
+
+  private FailoverBench(FailoverSettings settings, CommandContext commandContext) {
+    this.settings = settings;
+    this.commandContext = commandContext;
+  }
+
+  public static void run(List<String> arguments, CommandContext commandContext) {
+    new FailoverBench(FailoverSettings.parse(arguments), commandContext).measure();
+  }
+
+  private void measure() {
+    Path directory = StateDirectory.of(commandContext.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    LabDashboard.Options options =
+        LabDashboard.Options.onFreePorts(
+            commandContext.repository(), directory, commandContext.variables());
+    LabDashboard system = LabDashboard.starting(options, commandContext.time());
+    ShutdownHook.register("end-bench", system::close);
+    CliConsole console = commandContext.console();
+    console.step("Starting Failover Dashboard and three servers", () -> bringUp(system, directory));
+    measure(system);
+  }
+
+  /** A kill, the main job, has a place of its own as well. */
+  private Path write(FailoverScenario scenario, FailoverBenchResult result) {
+    Path directory = commandContext.repository().resolve("target/bench");
+    if (scenario == FailoverScenario.KILL) {
+      result.write(directory.resolve("failover.json"));
+    }
+    Path file = directory.resolve(settings.file(scenario));
+    result.write(file);
+    return file;
+  }
+
+  private void bringUp(LabDashboard system, Path directory) {
+    Path place = directory.resolve("bench");
+    LabSpec spec =
+        settings.sync()
+            ? LabSpec.synchronous("bench", place, REGIONS)
+            : LabSpec.asynchronous("bench", place, REGIONS);
+    LabSpec networked = settings.proxies() ? spec : spec.withoutProxies();
+    system.startLab(
+        List.of(networked.with(settings.server()).walSegmentsOf(settings.walSegmentMegabytes())));
+    if (settings.latency()) {
+      RegionLatency.apply(cluster(system), DemoTopology.OBSERVER_REGION);
+    }
+    system.awaitReady();
+    system.importInventory(this::withoutCoolDown);
+    system.awaitHealthy();
+  }
+
+  private void measure(LabDashboard system) {
+    LabCluster cluster = cluster(system);
+    try (LabWriter writer =
+            LabWriter.start(cluster, WRITE_EVERY, settings.patience(), commandContext.time());
+        LocalWriters local =
+            LocalWriters.start(cluster, LOCAL_EVERY, LOCAL_PATIENCE, commandContext.time())) {
+      settle();
+      for (FailoverScenario scenario : settings.scenarios()) {
+        FailoverTrial trial =
+            new FailoverTrial(scenario, system, cluster, writer, local, commandContext);
+        tell(scenario, runs(trial, cluster, scenario));
+      }
+    }
+  }
+
+  private FailoverBenchResult runs(FailoverTrial trial, LabCluster cluster, FailoverScenario scenario) {
+    List<Run> runs = new ArrayList<>();
+    for (int number = 1; number <= settings.runs(); number++) {
+      Run run = trial.run();
+      runs.add(run);
+      commandContext.console().print(scenario.word() + " " + run.line(number));
+    }
+    return new FailoverBenchResult(
+        scenario.word(),
+        word(settings.sync()),
+        word(settings.latency()),
+        word(settings.proxies()),
+        settings.walSegmentMegabytes(),
+        version(cluster),
+        runs);
+  }
+
+  private void tell(FailoverScenario scenario, FailoverBenchResult result) {
+    Path file = write(scenario, result);
+    CliConsole console = commandContext.console();
+    console.print("");
+    console.print(
+        "%d failovers (%s) on PostgreSQL %s, synchronous replication %s, latency between regions %s, proxies %s, WAL segments of %d MiB"
+            .formatted(
+                settings.runs(),
+                result.scenario(),
+                result.pg(),
+                result.sync(),
+                result.latency(),
+                result.proxies(),
+                result.walSegmentMb()));
+    console.print(result.table());
+    console.print("Written to " + file);
+  }
+
+  /** A program that has just started still compiles itself, and takes two cores for it. */
+  private void settle() {
+    commandContext
+        .console()
+        .step(
+            "Warming up for " + settings.settle().toSeconds() + " s",
+            () -> commandContext.pause(settings.settle()));
+  }
+
+  /** The next failover follows a few seconds after the one before; no row may be too many. */
+  private InventoryForm withoutCoolDown(InventoryForm inventory) {
+    Long maxLoss = settings.sync() ? null : Long.valueOf(DemoTopology.CATALOG_MAX_LOSS_BYTES);
+    // A silent primary of an asynchronous cluster is replaced only where its owner wants it so.
+    String whenSilent = settings.sync() ? null : "fail_over";
+    PolicyForm policy =
+        PolicyForm.fastest(maxLoss, 0L, 0L)
+            .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent)
+            .with(PolicyField.PROFILE, settings.profile().word());
+    return withPolicy(inventory, policy);
+  }
+
+  /** A copy with that policy for every cluster. */
+  static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
+    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
+    return new InventoryForm(
+        inventory.regions(),
+        clusters.stream()
+            .map(c -> new ClusterForm(c.name(), policy, c.paused(), c.tags(), c.nodes()))
+            .toList());
+  }
+
+  private static LabCluster cluster(LabDashboard system) {
+    return system.lab().clusters().getFirst();
+  }
+
+  private static String word(boolean on) {
+    return on ? "on" : "off";
+  }
+
+  private static String version(LabCluster cluster) {
+    try (Connection connection = cluster.primary().orElseThrow().server().connect("postgres")) {
+      return Sql.one(connection, "SHOW server_version", row -> row.getString(1));
+    } catch (SQLException e) {
+      throw new LauncherException("Cannot ask the primary for its version: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package org.failoverdashboard.bench.history;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.api.incidents.IncidentReportService;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.UuidV7;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports of incidents in a large store: each of some forty events, among a hundred others of its
+ * cluster, with two minutes of samples of three nodes around it.
+ */
+final class ReportTrial {
+  static final int INCIDENTS = 100;
+
+  private static final int EVENTS = 40;
+  private static final int MEANWHILE = 100;
+  private static final int NODES = 3;
+  private static final Duration LASTED = Duration.ofSeconds(60);
+  private static final Duration AROUND = Duration.ofSeconds(30);
+  private static final Duration APART = Duration.ofMinutes(10);
+  private static final List<String> PHASES =
+      List.of("suspected", "confirmed", "fenced", "promoted", "writable", "streaming_again");
+
+  private final StandaloneHistory history;
+  private final IncidentReportService reports;
+  private final CommandContext commandContext;
+  private final SplittableRandom random = new SplittableRandom(7);
+  private final IdGenerator idGenerator;
+  private final Cluster cluster;
+  private final Instant begin;
+  private final List<UUID> incidents = new ArrayList<>();
+
+  ReportTrial(DataSource control, CommandContext commandContext) {
+    this.history = new StandaloneHistory(control, "bench", commandContext.time());
+    this.commandContext = commandContext;
+    this.idGenerator = new UuidV7(commandContext.time(), random.split());
+    this.cluster = cluster();
+    this.reports = history.reports(new OneCluster(cluster));
+    this.begin = commandContext.time().now().minus(Duration.ofDays(1)).truncatedTo(ChronoUnit.HOURS);
+  }
+
+  /** Makes them, among what is there. */
+  void fill() throws SQLException {
+    Instant end = begin.plus(APART.multipliedBy(INCIDENTS));
+    history.createPartitions(SampleResolution.RAW, begin.minus(Duration.ofDays(1)), end);
+    for (int i = 0; i < INCIDENTS; i++) {
+      UUID incident = idGenerator.next();
+      Instant at = begin.plus(APART.multipliedBy(i));
+      history.append(events(incident, at));
+      history.write(samples(at));
+      incidents.add(incident);
+    }
+  }
+
+  HistoryResult.ReadTimes read() {
+    double[] times = new double[INCIDENTS];
+    for (int i = 0; i < INCIDENTS; i++) {
+      long began = commandContext.time().nanoTime();
+      boolean whole =
+          reports
+              .report(incidents.get(random.nextInt(INCIDENTS)))
+              .filter(report -> report.lag().size() == NODES)
+              .filter(report -> report.timeline().size() >= EVENTS)
+              .isPresent();
+      times[i] = (commandContext.time().nanoTime() - began) / 1e6;
+      if (!whole) {
+        throw new LauncherException("A report is incomplete.");
+      }
+    }
+    return HistoryResult.ReadTimes.of(AuditTrial.REPORT, times);
+  }
+
+  private List<DomainEvent> events(UUID incident, Instant at) {
+    List<DomainEvent> events = new ArrayList<>();
+    for (int i = 0; i < EVENTS + MEANWHILE; i++) {
+      Instant then = at.plus(LASTED.multipliedBy(i).dividedBy(EVENTS + MEANWHILE));
+      boolean own = i % (MEANWHILE / EVENTS + 1) == 0 && i / (MEANWHILE / EVENTS + 1) < EVENTS;
+      int number = i / (MEANWHILE / EVENTS + 1);
+      String type =
+          own
+              ? number < PHASES.size() ? "incident." + PHASES.get(number) : "failover.step_intended"
+              : "node.state_changed";
+      events.add(event(type, then, own ? incident : null));
+    }
+    return events;
+  }
+
+  private DomainEvent event(String type, Instant at, @Nullable UUID incident) {
+    return new DomainEvent(
+        idGenerator.next(),
+        DomainEvent.clusterStream(cluster.name()),
+        type,
+        at,
+        Actor.observer("bench"),
+        incident,
+        "The primary does not answer, and no standby hears it",
+        Map.of(
+            "primary", "bench-0",
+            "node", "bench-1",
+            "step", "PROMOTE",
+            "votes", List.of(Map.of("observer", "bench", "diagnosis", "PRIMARY_DEAD"))));
+  }
+
+  /** Every second of it and around it. */
+  private List<NodeSample> samples(Instant at) {
+    List<NodeSample> samples = new ArrayList<>();
+    for (long s = -AROUND.toSeconds(); s < LASTED.plus(AROUND).toSeconds(); s++) {
+      for (Node node : cluster.nodes()) {
+        long lag = random.nextLong(100_000);
+        samples.add(new NodeSample(node.id(), at.plusSeconds(s), true, lag, 2.0, 20.0, 1e6));
+      }
+    }
+    return samples;
+  }
+
+  private static Cluster cluster() {
+    List<Node> nodes = new ArrayList<>();
+    for (int i = 0; i < NODES; i++) {
+      HostPort address = new HostPort("192.0.2." + (i + 1), 5432);
+      NodeId id = new NodeId(new UUID(0x0190_0000_0000_7000L, 0x8000_0000_0000_0000L + i));
+      nodes.add(
+          new Node(id, "bench-" + i, "bench", address, address, Promotion.ALLOWED, 100, false));
+    }
+    ClusterId id = new ClusterId(new UUID(0x0190_0000_0000_7000L, 0x8000_0000_0001_0000L));
+    return new Cluster(id, "reported", Policy.DEFAULT, nodes, 1, nodes.getFirst().id(), false, 1);
+  }
+
+  /** An inventory of one cluster that nobody watches: what a report asks it for is which nodes. */
+  private record OneCluster(Cluster cluster) implements Inventory {
+    @Override
+    public List<Region> regions() {
+      return List.of();
+    }
+
+    @Override
+    public List<Cluster> clusters() {
+      return List.of(cluster);
+    }
+
+    @Override
+    public Optional<Cluster> cluster(ClusterId id) {
+      return Optional.of(cluster).filter(one -> one.id().equals(id));
+    }
+
+    @Override
+    public Optional<Cluster> cluster(String name) {
+      return Optional.of(cluster).filter(one -> one.name().equals(name));
+    }
+
+    @Override
+    public Credentials credentials(NodeId node) {
+      throw new UnsupportedOperationException("The benchmark has no node credentials");
+    }
+
+    @Override
+    public void refresh() {}
+
+    @Override
+    public void published(ClusterId id, long term, NodeId primary) {}
+  }
+}

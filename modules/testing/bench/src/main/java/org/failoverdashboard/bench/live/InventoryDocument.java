@@ -1,0 +1,72 @@
+package org.failoverdashboard.bench.live;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.bench.servers.NodeServers;
+import org.failoverdashboard.common.network.HostPort;
+
+/** Generates a benchmark inventory with one single-node cluster per region. */
+final class InventoryDocument {
+  /** No shorter than the longest pause between two probes may be. */
+  private static final int SILENCE_LIMIT_MS = 3_000;
+
+  private InventoryDocument() {}
+
+  /** Everything about all nodes as the document that the program imports: JSON is YAML, too. */
+  static Map<String, Object> of(NodeServers servers, int nodes, int probeIntervalMs) {
+    List<Object> regions = new ArrayList<>();
+    List<Object> clusters = new ArrayList<>();
+    for (int i = 0; i < nodes; i++) {
+      String code = code(i);
+      regions.add(
+          fields(
+              "code", code,
+              "name", "Place " + i,
+              "latitude", -50.0 + i * 37 % 115,
+              "longitude", -170.0 + i * 71 % 340,
+              "failure_domain", "domain-" + i % 20));
+      clusters.add(
+          fields(
+              "name", "cluster-" + i,
+              "policy",
+                  fields(
+                      "probe_interval_ms", probeIntervalMs, "silence_limit_ms", SILENCE_LIMIT_MS),
+              "nodes", List.of(node(i, code, servers.address(i)))));
+    }
+    return fields("regions", regions, "clusters", clusters);
+  }
+
+  static String code(int node) {
+    return String.format("place-%04d", node);
+  }
+
+  private static Map<String, Object> node(int i, String region, HostPort address) {
+    return fields(
+        "name",
+        "node-" + i,
+        "region",
+        region,
+        "role",
+        "primary",
+        "host",
+        address.host(),
+        "port",
+        address.port(),
+        "database",
+        "postgres",
+        "user",
+        "postgres",
+        "password",
+        NodeServers.PASSWORD);
+  }
+
+  private static Map<String, Object> fields(Object... namesAndValues) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+    }
+    return fields;
+  }
+}

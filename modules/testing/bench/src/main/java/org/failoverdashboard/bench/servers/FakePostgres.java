@@ -1,0 +1,82 @@
+package org.failoverdashboard.bench.servers;
+
+import java.time.Instant;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * The state of a fake primary without standbys. Only the read-only flag is changed by another
+ * thread.
+ */
+final class FakePostgres implements NodeServers.Group {
+  /** WAL of a transaction that holds one empty message, in bytes. */
+  private static final int WRITE = 112;
+
+  private final int number;
+  private final int from;
+  private final int count;
+  private final int port;
+  private final Time time;
+  private final Instant startedAt;
+  private Lsn position = Lsn.parse("0/3000060");
+  private volatile boolean readOnly;
+
+  FakePostgres(int number, int from, int count, int port, Time time) {
+    this.number = number;
+    this.from = from;
+    this.count = count;
+    this.port = port;
+    this.time = time;
+    this.startedAt = time.now();
+  }
+
+  @Override
+  public int from() {
+    return from;
+  }
+
+  @Override
+  public int count() {
+    return count;
+  }
+
+  @Override
+  public int port() {
+    return port;
+  }
+
+  @Override
+  public void readOnly(boolean on) {
+    readOnly = on;
+  }
+
+  boolean readOnly() {
+    return readOnly;
+  }
+
+  String name() {
+    return "server-" + number;
+  }
+
+  String systemIdentifier() {
+    return Long.toString(7_500_000_000_000_000_000L + number);
+  }
+
+  Instant startedAt() {
+    return startedAt;
+  }
+
+  Instant now() {
+    return time.now();
+  }
+
+  String position() {
+    return position.toString();
+  }
+
+  /** Returns where the write ended. */
+  String write() {
+    position = new Lsn(position.bytes() + WRITE);
+    return position();
+  }
+}

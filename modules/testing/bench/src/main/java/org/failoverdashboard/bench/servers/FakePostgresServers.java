@@ -1,0 +1,45 @@
+package org.failoverdashboard.bench.servers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * Fake primaries that speak the PostgreSQL protocol on one thread. A real server uses about 1 ms of
+ * CPU per probe, which in production is spent on another machine.
+ */
+final class FakePostgresServers implements NodeServers {
+  private final List<FakePostgres> servers = new ArrayList<>();
+  private final FakePostgresEventLoop loop = new FakePostgresEventLoop();
+
+  /** Those of groups of these sizes, in nodes; none answers yet. */
+  FakePostgresServers(List<Integer> sizes, Time time) {
+    int from = 0;
+    for (int size : sizes) {
+      servers.add(new FakePostgres(servers.size(), from, size, PortAllocator.shared().next(), time));
+      from += size;
+    }
+  }
+
+  @Override
+  public void start() {
+    try {
+      loop.start(servers);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot start the fake servers", e);
+    }
+  }
+
+  @Override
+  public List<Group> groups() {
+    return List.copyOf(servers);
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,63 @@
+package org.failoverdashboard.bench.servers;
+
+import java.time.Duration;
+import java.util.List;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * Toggles one server between writable and read-only every second. Each of its nodes shows the
+ * change at its next probe.
+ */
+public final class ReadOnlyToggler implements AutoCloseable {
+  private static final Duration EVERY = Duration.ofSeconds(1);
+
+  private final List<NodeServers.Group> groups;
+  private final Time time;
+  private final Thread thread;
+  private volatile boolean ended;
+
+  private ReadOnlyToggler(List<NodeServers.Group> groups, Time time) {
+    this.groups = groups;
+    this.time = time;
+    this.thread = Thread.ofVirtual().unstarted(this::run);
+  }
+
+  public static ReadOnlyToggler start(List<NodeServers.Group> groups, Time time) {
+    ReadOnlyToggler changes = new ReadOnlyToggler(groups, time);
+    changes.thread.start();
+    return changes;
+  }
+
+  private void run() {
+    for (boolean readOnly = true; !ended; readOnly = !readOnly) {
+      for (NodeServers.Group group : groups) {
+        group.readOnly(readOnly);
+        if (!pause()) {
+          return;
+        }
+      }
+    }
+  }
+
+  private boolean pause() {
+    try {
+      time.sleep(EVERY);
+      return !ended;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Ends it, with every server taking writes. */
+  @Override
+  public void close() {
+    ended = true;
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    groups.forEach(group -> group.readOnly(false));
+  }
+}

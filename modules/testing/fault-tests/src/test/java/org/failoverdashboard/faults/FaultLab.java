@@ -1,0 +1,476 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.RedisServer;
+import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A test environment with real servers, a control database and several instances. It checks for
+ * lost commits and split brain.
+ *
+ * <p>Each test ends with {@link #settle}, which restores and verifies the cluster. The primary may
+ * then be another node.
+ */
+final class FaultLab implements AutoCloseable {
+  static final String CLUSTER = "orders";
+
+  /** For what has to happen; generous, since nothing here is about speed. */
+  static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  final Time time = new SystemTime();
+  final Path directory;
+  final LabCluster cluster;
+  final LabControlDatabase room;
+  final LabWriter writer;
+  final SplitBrainDetector splitBrainDetector;
+  final boolean synchronous;
+  private final Policy policy;
+  private final RedisServer redis;
+  private final FaultProxy redisProxy;
+  private final @Nullable RejoinTarget rejoinTarget;
+  private final List<InProcessInstance> seats = new ArrayList<>();
+  private final Set<LabNode> paused = new HashSet<>();
+  private boolean lossAccepted;
+
+  private FaultLab(Plan plan, Path directory) throws SQLException {
+    this.directory = directory;
+    this.policy = plan.policy;
+    this.synchronous = plan.synchronous;
+    this.redis =
+        new RedisServer(
+            new RedisSettings(
+                directory.resolve("redis"), PortAllocator.shared().next(), "s3cret", false),
+            time);
+    redis.start();
+    this.redisProxy = FaultProxy.forClients(new HostPort("127.0.0.1", redis.port()), time);
+    this.cluster = LabCluster.start(plan.spec(directory), time);
+    this.room = new LabControlDatabase(directory);
+    room.declare(cluster.name(), cluster.nodes(), policy);
+    this.rejoinTarget = plan.rejoins ? RejoinTarget.open(cluster, directory, time) : null;
+    this.writer = LabWriter.start(cluster, Duration.ofMillis(30), Duration.ofMillis(2_000), time);
+    this.splitBrainDetector = SplitBrainDetector.start(cluster.nodes(), cluster.writer(), "", time);
+    try {
+      for (String name : plan.observers) {
+        seats.add(seat(name));
+      }
+      awaitHealthy();
+    } catch (RuntimeException | AssertionError notWell) {
+      close();
+      throw notWell;
+    }
+  }
+
+  static Plan plan() {
+    return new Plan();
+  }
+
+  /** What a lab is made of. */
+  static final class Plan {
+    private boolean synchronous = true;
+    private List<String> nodes = List.of("eu", "us", "ap");
+    private List<String> observers = List.of("one", "two", "three");
+    private Map<String, String> parameters = Map.of();
+    private boolean rejoins;
+
+    /** No time has to pass between two tests. */
+    private Policy policy = Policies.quick();
+
+    Plan asynchronous() {
+      synchronous = false;
+      return this;
+    }
+
+    Plan nodes(String... regions) {
+      nodes = List.of(regions);
+      return this;
+    }
+
+    Plan observers(String... names) {
+      observers = List.of(names);
+      return this;
+    }
+
+    Plan policy(Policy other) {
+      policy = other;
+      return this;
+    }
+
+    Plan parameters(Map<String, String> more) {
+      parameters = more;
+      return this;
+    }
+
+    /** Old primaries are made standbys again by a command, as on the demo's hosts. */
+    Plan rejoins() {
+      rejoins = true;
+      return this;
+    }
+
+    FaultLab start(Path directory) throws SQLException {
+      return new FaultLab(this, directory);
+    }
+
+    private LabSpec spec(Path directory) {
+      String[] regions = nodes.toArray(String[]::new);
+      LabSpec spec =
+          synchronous
+              ? LabSpec.synchronous(CLUSTER, directory, regions)
+              : LabSpec.asynchronous(CLUSTER, directory, regions);
+      return spec.with(parameters);
+    }
+  }
+
+  private InProcessInstance seat(String name) {
+    InstanceNetwork network = new InstanceNetwork(cluster, room, time);
+    return new InProcessInstance(settings(name, network), network, CLUSTER);
+  }
+
+  /** How an observer of that name reaches everything over that network. */
+  LabInstanceSettings settings(String name, InstanceNetwork network) {
+    return new LabInstanceSettings(
+        name,
+        network.controlAddress(),
+        network.addresses(),
+        cluster.observer(),
+        Optional.of("redis://:s3cret@" + redisProxy.address()),
+        Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand));
+  }
+
+  /** One more observer; it is there until the lab ends. */
+  InProcessInstance join(String name) {
+    InProcessInstance inProcessInstance = seat(name);
+    seats.add(inProcessInstance);
+    return inProcessInstance;
+  }
+
+  /** The hosts' own access, by which old primaries are made standbys again. */
+  RejoinTarget hosts() {
+    return Objects.requireNonNull(rejoinTarget, "this lab was started without");
+  }
+
+  RedisServer redis() {
+    return redis;
+  }
+
+  /** The link between all observers and Redis. */
+  FaultProxy toRedis() {
+    return redisProxy;
+  }
+
+  List<InProcessInstance> seats() {
+    return List.copyOf(seats);
+  }
+
+  InProcessInstance leader() {
+    await(
+        "somebody leads", () -> seats.stream().anyMatch(inProcessInstance -> inProcessInstance.name().equals(room.leader())));
+    String name = room.leader();
+    return seats.stream().filter(inProcessInstance -> inProcessInstance.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  /** The published primary. */
+  LabNode primary() {
+    return cluster.node(room.published(CLUSTER));
+  }
+
+  List<LabNode> standbys() {
+    LabNode primary = primary();
+    return cluster.nodes().stream().filter(node -> !node.equals(primary)).toList();
+  }
+
+  long term() {
+    return room.term(CLUSTER);
+  }
+
+  /** The host freezes until {@link #resume} or {@link #settle}. */
+  void pause(LabNode node) {
+    node.server().pause();
+    paused.add(node);
+  }
+
+  void resume(LabNode node) {
+    node.server().resume();
+    paused.remove(node);
+  }
+
+  /** Gives that fault to the links between a node and all observers. */
+  void observersTo(LabNode node, LinkFault fault) {
+    seats.forEach(inProcessInstance -> inProcessInstance.network().to(node).fault(fault));
+  }
+
+  /** Gives that fault to the links between a node and its standbys. */
+  void replicationFrom(LabNode node, LinkFault fault) {
+    node.replicationProxy().fault(fault);
+  }
+
+  /** What any observer told of that type. */
+  List<EmittedEvent> told(String type) {
+    return seats.stream()
+        .flatMap(inProcessInstance -> inProcessInstance.told().stream())
+        .filter(emittedEvent -> emittedEvent.type().equals(type))
+        .toList();
+  }
+
+  /** A column of a node's row in the inventory, as an operator sets it. */
+  void declare(LabNode node, String column, Object value) {
+    room.execute("update node set " + column + " = ? where id = ?", value, NodeFixtures.id(node.name()));
+    refresh();
+  }
+
+  /** An operator stops every automatic action on the cluster, or lets it go on. */
+  void clusterPaused(boolean paused) {
+    room.execute("update cluster set paused = ?, version = version + 1", paused);
+    refresh();
+  }
+
+  void policy(Policy other) {
+    room.policy(CLUSTER, other);
+    refresh();
+  }
+
+  /** Every observer reads the inventory now. */
+  void refresh() {
+    seats.forEach(inProcessInstance -> inProcessInstance.observer().refresh());
+  }
+
+  void assertPrimary(LabNode expected) {
+    assertThat(primary().name()).as(() -> "the primary\n" + state()).isEqualTo(expected.name());
+  }
+
+  void assertTerm(long expected) {
+    assertThat(term()).as(() -> "the term\n" + state()).isEqualTo(expected);
+  }
+
+  /** Waits for the end of a failover that replaces this primary; returns the new one. */
+  LabNode awaitFailoverFrom(LabNode old) {
+    await("a primary other than " + old.name(), () -> !room.published(CLUSTER).equals(old.name()));
+    await("the failover has ended", () -> room.failovers(CLUSTER, "RUNNING") == 0);
+    return primary();
+  }
+
+  /** Watches for that long that nothing is promoted, renamed or begun. */
+  void nothingHappensFor(Duration duration) {
+    long term = term();
+    List<LabNode> standbys = runningStandbys();
+    long until = time.nanoTime() + duration.toNanos();
+    while (time.nanoTime() - until < 0) {
+      assertTerm(term);
+      assertNobodyWasPromoted(standbys);
+      pauseShortly(Duration.ofMillis(100));
+    }
+    assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
+  }
+
+  /** Those that run as standbys now; asked behind their proxies. */
+  List<LabNode> runningStandbys() {
+    return cluster.nodes().stream()
+        .filter(node -> !paused.contains(node) && isStandby(node))
+        .toList();
+  }
+
+  private static boolean isStandby(LabNode node) {
+    return node.server().isRunning() && !node.isPrimary();
+  }
+
+  void assertNobodyWasPromoted(List<LabNode> standbys) {
+    for (LabNode node : standbys) {
+      assertThat(node.isPrimary()).as("%s was promoted", node.name()).isFalse();
+    }
+  }
+
+  /** Waits for the first write acknowledged from now on. */
+  void awaitWrite() {
+    long now = time.nanoTime();
+    await(
+        "a write is acknowledged",
+        () -> writer.latest().filter(row -> row.nanoTime() - now > 0).isPresent());
+  }
+
+  void await(String what, BooleanSupplier condition) {
+    long limit = time.nanoTime() + LIMIT.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (time.nanoTime() - limit > 0) {
+        throw new AssertionError("Not in time: " + what + "\n" + state());
+      }
+      pauseShortly(POLL);
+    }
+  }
+
+  void pauseShortly(Duration duration) {
+    try {
+      time.sleep(duration);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(interrupted);
+    }
+  }
+
+  /** Runs as the superuser, behind all proxies. */
+  void execute(LabNode node, String... commands) {
+    SqlClient.on(node).execute(commands);
+  }
+
+  /** The first column of the first row, as the superuser, behind all proxies. */
+  static String text(LabNode node, String question) {
+    return String.valueOf(SqlClient.on(node).text(question));
+  }
+
+  /** The timeline on which that primary writes. */
+  int timeline(LabNode primary) {
+    return Integer.parseInt(
+        text(
+            primary,
+            "select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int"));
+  }
+
+  /** The owner of the cluster has allowed that rows are lost in this test. */
+  void lossIsAccepted() {
+    lossAccepted = true;
+  }
+
+  /** Mends everything, waits until it is well, and judges what was acknowledged. */
+  void settle() throws SQLException {
+    mend();
+    if (synchronous && !lossAccepted) {
+      judge();
+    }
+    lossAccepted = false;
+    splitBrainDetector.forget();
+    seats.forEach(InProcessInstance::forget);
+  }
+
+  private void mend() {
+    if (!room.server().isRunning()) {
+      room.server().start();
+    }
+    room.readOnly(false);
+    seats.forEach(inProcessInstance -> {
+      inProcessInstance.network().heal();
+      inProcessInstance.time().jump(Duration.ZERO);
+      inProcessInstance.observer().standsAside(false);
+    });
+    redisProxy.heal();
+    await("no failover runs", () -> room.failovers(CLUSTER, "RUNNING") == 0);
+    LabNode primary = primary();
+    if (!primary.server().isRunning()) {
+      primary.server().start();
+    }
+    for (LabNode node : cluster.nodes()) {
+      node.clientProxy().heal();
+      node.replicationProxy().heal();
+    }
+    List.copyOf(paused).forEach(this::resume);
+    for (LabNode node : cluster.nodes()) {
+      if (!node.equals(primary) && !node.streamsFrom(primary)) {
+        cluster.rejoin(node.name(), primary.name());
+      }
+    }
+    room.execute("update cluster set paused = false");
+    room.execute("update node set maintenance = false, promotion = 'ALLOWED'");
+    policy(policy);
+    if (rejoinTarget != null) {
+      rejoinTarget.shut();
+    }
+    awaitHealthy();
+  }
+
+  /** No two primaries at once, and nothing that was acknowledged is missing on the primary. */
+  void judge() throws SQLException {
+    awaitWrite();
+    LabNode primary = primary();
+    assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
+    assertThat(writer.lostRows(primary)).as("rows lost by the writer").isEmpty();
+    assertThat(splitBrainDetector.lostOn(primary)).as("rows lost by the referee").isEmpty();
+  }
+
+  void awaitHealthy() {
+    await(
+        "every observer says it is healthy",
+        () -> {
+          long term = term();
+          return seats.stream()
+              .allMatch(inProcessInstance ->
+                  inProcessInstance.sees()
+                      && inProcessInstance.says() == Diagnosis.Kind.HEALTHY
+                      && inProcessInstance.observer().knowsWhatIsHeld(CLUSTER)
+                      && inProcessInstance.view().term() == term);
+        });
+    leader();
+  }
+
+  /** What everybody says, for the message of a failed test. */
+  String state() {
+    Stream<String> diagnoses =
+        seats.stream()
+            .map(inProcessInstance ->
+                inProcessInstance.name()
+                    + (inProcessInstance.sees()
+                        ? " (term " + inProcessInstance.view().term() + "): " + inProcessInstance.diagnosis()
+                        : " sees nothing"));
+    Stream<String> events =
+        seats.stream()
+            .flatMap(inProcessInstance ->
+                inProcessInstance.told().stream()
+                    .map(emittedEvent -> inProcessInstance.name() + " told " + emittedEvent.type() + ": " + emittedEvent.reason()));
+    Stream<String> nodes =
+        cluster.nodes().stream()
+            .map(node ->
+                node.name()
+                    + (paused.contains(node)
+                        ? " frozen"
+                        : node.isPrimary()
+                            ? " primary"
+                            : node.server().isRunning() ? " standby" : " down"));
+    String records =
+        room.server().isRunning()
+            ? "published " + room.published(CLUSTER) + ", leader " + room.leader()
+            : "the control database is down";
+    return Stream.of(Stream.of(records), nodes, diagnoses, events)
+        .flatMap(lines -> lines)
+        .reduce("", (one, other) -> one + other + "\n");
+  }
+
+  @Override
+  public void close() {
+    splitBrainDetector.close();
+    writer.close();
+    seats.forEach(InProcessInstance::close);
+    if (rejoinTarget != null) {
+      rejoinTarget.close();
+    }
+    cluster.close();
+    room.close();
+    redisProxy.close();
+    redis.close();
+  }
+}

@@ -1,0 +1,229 @@
+package org.failoverdashboard.faults;
+
+import static org.failoverdashboard.fixtures.NodeFixtures.id;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.fixtures.ControlPostgres;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.jspecify.annotations.Nullable;
+
+/** Gives tests direct access to the real control database, bypassing the proxies. */
+final class LabControlDatabase implements AutoCloseable {
+  /** What takes each record of a failover back; given the term and the primary before it. */
+  private static final Map<Moment, String> UNDOINGS =
+      Map.of(
+          Moment.CLAIM,
+          "delete from failover where term > %1$d; update cluster set term = %1$d",
+          Moment.CUT,
+          "delete from failover_step using failover where id = failover_id and term > %1$d",
+          Moment.PROMOTE,
+          """
+          delete from failover_step using failover
+          where id = failover_id and term > %1$d and step in ('PROMOTE', 'REPOINT', 'PROVE')
+          """,
+          Moment.PUBLISH,
+          """
+          update failover set new_primary = null, nothing_lost = false where term > %1$d;
+          update cluster set primary_node = '%2$s'
+          """,
+          Moment.COMPLETE,
+          "update failover set state = 'RUNNING', ended_at = null where term > %1$d");
+
+  private final ControlPostgres control;
+
+  LabControlDatabase(Path directory) {
+    control = new ControlPostgres(directory);
+  }
+
+  PostgresServer server() {
+    return control.server();
+  }
+
+  /** Puts the cluster into the inventory, its first node published as the primary of term 1. */
+  void declare(String cluster, List<LabNode> nodes, Policy policy) {
+    for (LabNode node : nodes) {
+      execute(
+          "insert into region values (?, ?, 0, 0, ?) on conflict do nothing",
+          node.region(),
+          node.region(),
+          node.region());
+    }
+    execute(
+        "insert into cluster (id, name, policy, term) values (?, ?, ?::jsonb, 1)",
+        id(cluster),
+        cluster,
+        json(policy));
+    int priority = nodes.size();
+    for (LabNode node : nodes) {
+      declare(cluster, node, priority--);
+    }
+    publish(cluster, nodes.getFirst().name());
+  }
+
+  /**
+   * It is replicated asynchronously, and fails over: what was recorded of the failover from that
+   * moment on is gone. A standby lacks the end of the WAL and nothing else, so that all goes in one
+   * transaction; the lock of the lease keeps the observers' records out of it.
+   */
+  void forgetFrom(Moment lost, FailoverAssertions before) {
+    List<String> undoings =
+        UNDOINGS.entrySet().stream()
+            .filter(undoing -> undoing.getKey().compareTo(lost) >= 0)
+            .map(
+                undoing -> undoing.getValue().formatted(before.term(), id(before.primary().name())))
+            .toList();
+    new SqlClient(this::connect)
+        .execute("begin", "select from lease for update", String.join(";", undoings), "commit");
+  }
+
+  private void declare(String cluster, LabNode node, int priority) {
+    execute(
+        """
+        insert into node (id, cluster_id, name, region_code, host, port, replication_host,
+                          replication_port, promotion, priority, db_user, db_name, password_reference)
+        values (?, ?, ?, ?, ?, ?, ?, ?, 'ALLOWED', ?, 'failover', 'postgres', 'env:UNUSED')
+        """,
+        id(node.name()),
+        id(cluster),
+        node.name(),
+        node.region(),
+        node.address().host(),
+        node.address().port(),
+        node.replicationAddress().host(),
+        node.replicationAddress().port(),
+        priority);
+  }
+
+  /** As after a failover that ended long ago. */
+  private void publish(String cluster, String node) {
+    execute("update cluster set primary_node = ? where name = ?", id(node), cluster);
+  }
+
+  void policy(String cluster, Policy policy) {
+    execute(
+        "update cluster set policy = ?::jsonb, version = version + 1 where name = ?",
+        json(policy),
+        cluster);
+  }
+
+  long term(String cluster) {
+    return Long.parseLong(text("select term::text from cluster where name = ?", cluster));
+  }
+
+  /** Name of the published primary. */
+  String published(String cluster) {
+    return text(
+        "select node.name from cluster join node on node.id = primary_node where cluster.name = ?",
+        cluster);
+  }
+
+  /** How many failovers of the cluster are in that state. */
+  long failovers(String cluster, String state) {
+    return Long.parseLong(
+        text(
+            "select count(*)::text from failover join cluster on cluster.id = cluster_id"
+                + " where name = ? and state = ?",
+            cluster,
+            state));
+  }
+
+  /** Whether the newest failover has that step. */
+  boolean recorded(Moment step) {
+    return !texts(
+            "select 'so' from failover_step where step = ?"
+                + " and failover_id = (select id from failover order by term desc limit 1)",
+            step.name())
+        .isEmpty();
+  }
+
+  /** The lease runs out now, as if its time had passed. */
+  void expireLease() {
+    execute("update lease set expires_at = clock_timestamp() - interval '1 ms'");
+  }
+
+  /** Name of the observer that holds the lease; empty when it has run out. */
+  String leader() {
+    List<String> holders =
+        texts("select split_part(holder, '/', 1) from lease where expires_at > clock_timestamp()");
+    return holders.isEmpty() ? "" : holders.getFirst();
+  }
+
+  void execute(String sql, @Nullable Object... parameters) {
+    try (Connection connection = connect();
+        PreparedStatement statement = prepare(connection, sql, parameters)) {
+      statement.execute();
+    } catch (SQLException failure) {
+      throw new IllegalStateException(failure);
+    }
+  }
+
+  /** Nobody can record anything, as on a control database that was failed over to a standby. */
+  void readOnly(boolean on) {
+    execute("alter system set default_transaction_read_only = " + (on ? "on" : "off"));
+    execute("select pg_reload_conf()");
+  }
+
+  void script(String sql) {
+    new SqlClient(this::connect).execute(sql);
+  }
+
+  String text(String sql, @Nullable Object... parameters) {
+    return texts(sql, parameters).getFirst();
+  }
+
+  /** The first column of every row. */
+  List<String> texts(String sql, @Nullable Object... parameters) {
+    try (Connection connection = connect();
+        PreparedStatement statement = prepare(connection, sql, parameters);
+        ResultSet row = statement.executeQuery()) {
+      List<String> texts = new ArrayList<>();
+      while (row.next()) {
+        texts.add(String.valueOf(row.getString(1)));
+      }
+      return texts;
+    } catch (SQLException failure) {
+      throw new IllegalStateException(failure);
+    }
+  }
+
+  /** A connection of the superuser; close it. */
+  Connection connect() throws SQLException {
+    return server().connect("postgres");
+  }
+
+  private static PreparedStatement prepare(
+      Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
+    PreparedStatement statement = connection.prepareStatement(sql);
+    for (int i = 0; i < parameters.length; i++) {
+      statement.setObject(i + 1, parameters[i]);
+    }
+    return statement;
+  }
+
+  private static String json(Policy policy) {
+    try {
+      return new JsonMapper().writeValueAsString(PolicyForm.of(policy));
+    } catch (JsonProcessingException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  @Override
+  public void close() {
+    control.close();
+  }
+}

@@ -1,0 +1,336 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.SystemTime;
+
+/**
+ * The hosts of one cluster that Debian's Patroni fails over, with a real etcd. Each host is a
+ * loopback address of its own, so that all have the same ports, as hosts do.
+ */
+final class PatroniHosts implements AutoCloseable {
+  private static final Path PATRONI = Path.of("/usr/bin/patroni");
+  private static final Path ETCD = Path.of("/usr/bin/etcd");
+  private static final Path SERVERS = Path.of("/usr/lib/postgresql");
+
+  private final Path directory;
+  private final Map<String, Object> standbyOf;
+  private final List<String> names;
+  private final int port = PortAllocator.shared().next();
+  private final int apiPort = PortAllocator.shared().next();
+  private final int etcdPort = PortAllocator.shared().next();
+  private final int etcdPeerPort = PortAllocator.shared().next();
+  private final Map<String, ChildProcess> running = new LinkedHashMap<>();
+
+  /** Each host's own way to etcd. */
+  private final Map<String, FaultProxy> toEtcd = new HashMap<>();
+
+  PatroniHosts(Path directory, String... names) throws IOException {
+    this(directory, Map.of(), names);
+  }
+
+  /**
+   * @param standbyOf whom its leader follows, as Patroni takes it; empty for a main cluster
+   * @param names each a letter and a digit
+   */
+  PatroniHosts(Path directory, Map<String, Object> standbyOf, String... names) throws IOException {
+    this.directory = directory;
+    this.standbyOf = standbyOf;
+    this.names = List.of(names);
+    startEtcd();
+    for (String name : names) {
+      HostPort etcd = new HostPort("127.0.0.1", etcdPort);
+      toEtcd.put(name, FaultProxy.forClients(etcd, new SystemTime()));
+      start(name);
+    }
+  }
+
+  void startEtcd() throws IOException {
+    String client = "http://127.0.0.1:" + etcdPort;
+    String peer = "http://127.0.0.1:" + etcdPeerPort;
+    run(
+        "etcd",
+        List.of(
+            ETCD.toString(),
+            "--name=one",
+            "--data-dir=" + directory.resolve("etcd").resolve("data"),
+            "--listen-client-urls=" + client,
+            "--advertise-client-urls=" + client,
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=one=" + peer));
+  }
+
+  /** From now on that is wrong with its way to etcd. */
+  void fault(String name, LinkFault fault) {
+    Objects.requireNonNull(toEtcd.get(name)).fault(fault);
+  }
+
+  /** Whether this machine has Debian's packages patroni, etcd-server and postgresql. */
+  static boolean installed() {
+    return Stream.of(PATRONI, ETCD, SERVERS).allMatch(Files::exists);
+  }
+
+  List<String> names() {
+    return names;
+  }
+
+  int port() {
+    return port;
+  }
+
+  /** Whether it follows another cluster. */
+  boolean standsBy() {
+    return cluster().stream()
+        .flatMap(said -> said.path("members").valueStream())
+        .anyMatch(member -> member.path("role").asText().equals("standby_leader"));
+  }
+
+  /** What Patroni itself knows: on any of them. */
+  Optional<JsonNode> cluster() {
+    for (String name : names) {
+      try (InputStream answer = uri(name, "/cluster").toURL().openStream()) {
+        return Optional.of(new ObjectMapper().readTree(answer));
+      } catch (IOException next) {
+        // Another one knows as well.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The members that run, the leader first; empty while nobody leads. */
+  List<String> well() {
+    List<JsonNode> members =
+        cluster().stream().flatMap(said -> said.path("members").valueStream()).toList();
+    return members.stream().noneMatch(PatroniHosts::leads)
+        ? List.of()
+        : members.stream()
+            .filter(it -> List.of("running", "streaming").contains(it.path("state").asText()))
+            .sorted(Comparator.comparing((JsonNode it) -> !leads(it)))
+            .map(it -> it.path("name").asText())
+            .toList();
+  }
+
+  private static boolean leads(JsonNode member) {
+    return member.path("role").asText().endsWith("leader");
+  }
+
+  /** Whether it promotes nobody by itself. */
+  boolean paused() {
+    return cluster().filter(said -> said.path("pause").asBoolean()).isPresent();
+  }
+
+  /** That one alone confirms commits; empty while there is none. */
+  Optional<String> synchronous() {
+    return cluster().stream()
+        .flatMap(said -> said.path("members").valueStream())
+        .filter(member -> member.path("role").asText().equals("sync_standby"))
+        .map(member -> member.path("name").asText())
+        .findFirst();
+  }
+
+  /** Asks one of them as {@code patronictl} does. */
+  void ask(String name, String method, String path, String body)
+      throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(uri(name, path))
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    }
+  }
+
+  /** Runs {@code patronictl edit-config}, which needs etcd and no Patroni. */
+  void editConfig(String... settings) throws IOException, InterruptedException {
+    String file = home(names.getFirst()).resolve("patroni.yml").toString();
+    List<String> command =
+        new ArrayList<>(List.of(PATRONI + "ctl", "-c", file, "edit-config", "--force", "--quiet"));
+    Stream.of(settings).forEach(setting -> command.add("--set=" + setting));
+    Process patronictl = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said = new String(patronictl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(patronictl.waitFor()).as(said).isZero();
+  }
+
+  URI uri(String name, String path) {
+    return URI.create("http://%s:%d%s".formatted(host(name), apiPort, path));
+  }
+
+  /** As people declare it. */
+  String api() {
+    return "http://{host}:" + apiPort;
+  }
+
+  static String host(String name) {
+    return "127.0.0.1" + name.substring(1);
+  }
+
+  /** To whoever takes writes in any of these clusters. */
+  static String url(PatroniHosts... clusters) {
+    return "jdbc:postgresql://%s/postgres?user=postgres&password=x&targetServerType=primary&connectTimeout=2&socketTimeout=5&loginTimeout=3"
+        .formatted(
+            Stream.of(clusters)
+                .flatMap(cluster -> cluster.names.stream().map(cluster::server))
+                .collect(Collectors.joining(",")));
+  }
+
+  String server(String name) {
+    return host(name) + ":" + port;
+  }
+
+  void start(String name) throws IOException {
+    Path file = home(name).resolve("patroni.yml");
+    // JSON is YAML.
+    new ObjectMapper().writeValue(file.toFile(), settings(name));
+    run(name, List.of(PATRONI.toString(), file.toString()));
+  }
+
+  /** What runs there owns it. */
+  private Path home(String name) throws IOException {
+    Path home = directory.resolve(name);
+    if (!Files.exists(home)) {
+      ProcessUser.detect().chown(Files.createDirectory(home));
+    }
+    return home;
+  }
+
+  private void run(String name, List<String> command) throws IOException {
+    Path home = home(name);
+    Map<String, String> environment =
+        Map.of("HOME", home.toString(), "LC_ALL", "C.UTF-8", "PATH", "/usr/bin:/bin");
+    running.put(
+        name,
+        ChildProcess.start(
+            ProcessUser.detect(), command, environment, home, directory.resolve(name + ".log")));
+  }
+
+  private Map<String, Object> settings(String name) throws IOException {
+    List<String> trusting =
+        List.of(
+            "local all all trust",
+            "host all all 127.0.0.0/8 trust",
+            "host replication all 127.0.0.0/8 trust");
+    String server = server(name);
+    String api = host(name) + ":" + apiPort;
+    return Map.of(
+        "scope",
+        "lab",
+        "name",
+        name,
+        "restapi",
+        Map.of("listen", api, "connect_address", api),
+        "etcd3",
+        Map.of("proxy", "http://" + Objects.requireNonNull(toEtcd.get(name)).address()),
+        "bootstrap",
+        Map.of("dcs", dynamic(), "initdb", List.of(Map.of("encoding", "UTF8"), "data-checksums")),
+        "postgresql",
+        Map.of(
+            "listen",
+            server,
+            "connect_address",
+            server,
+            "data_dir",
+            home(name).resolve("data").toString(),
+            "bin_dir",
+            binaries().toString(),
+            "pgpass",
+            home(name).resolve("pgpass").toString(),
+            "pg_hba",
+            trusting,
+            "authentication",
+            Map.of(
+                "superuser", Map.of("username", "postgres", "password", "x"),
+                "replication", Map.of("username", "repl", "password", "x")),
+            "parameters",
+            Map.of("unix_socket_directories", home(name).toString())));
+  }
+
+  private Map<String, Object> dynamic() {
+    Map<String, Object> said =
+        new HashMap<>(
+            Map.of(
+                "ttl",
+                20,
+                "loop_wait",
+                2,
+                "retry_timeout",
+                5,
+                "postgresql",
+                Map.of("use_pg_rewind", true, "parameters", Map.of("wal_log_hints", "on"))));
+    if (!standbyOf.isEmpty()) {
+      said.put("standby_cluster", standbyOf);
+    }
+    return said;
+  }
+
+  private static Path binaries() throws IOException {
+    try (Stream<Path> versions = Files.list(SERVERS)) {
+      return versions.sorted().toList().getLast().resolve("bin");
+    }
+  }
+
+  /** As if its host lost power. */
+  void kill(String name) throws IOException {
+    ChildProcess patroni = running.remove(name);
+    if (patroni != null) {
+      patroni.killTree();
+    }
+    killServer(name);
+  }
+
+  /** Patroni's server is no child of it. */
+  private void killServer(String name) throws IOException {
+    Path file = home(name).resolve("data").resolve("postmaster.pid");
+    if (Files.exists(file)) {
+      long pid = Long.parseLong(Files.readAllLines(file).getFirst().strip());
+      ProcessHandle.of(pid)
+          .filter(it -> it.info().command().filter(c -> c.endsWith("postgres")).isPresent())
+          .ifPresent(ProcessHandle::destroyForcibly);
+      Files.delete(file);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    running.values().forEach(process -> process.signal(Signal.TERM));
+    for (ChildProcess process : running.values()) {
+      if (!process.awaitExit(Duration.ofSeconds(20))) {
+        process.killTree();
+      }
+    }
+    for (String name : names) {
+      killServer(name);
+    }
+    toEtcd.values().forEach(FaultProxy::close);
+  }
+}

@@ -1,0 +1,67 @@
+package org.failoverdashboard.faults;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.failoverdashboard.lab.Lab;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.RejoinScript;
+import org.failoverdashboard.lab.control.LabControlServer;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * The target of the rejoin command in tests. It is initially unreachable, like a host that is still
+ * down.
+ */
+final class RejoinTarget implements AutoCloseable {
+  private final LabControlServer control;
+  private final Path door;
+  private final String command;
+
+  private RejoinTarget(LabControlServer control, Path door, String command) {
+    this.control = control;
+    this.door = door;
+    this.command = command;
+  }
+
+  static RejoinTarget open(LabCluster cluster, Path directory, Time time) {
+    LabControlServer control = LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
+    String rejoin = RejoinScript.install(directory, Path.of("").toAbsolutePath());
+    Path door = directory.resolve("open");
+    Path script = directory.resolve("through-the-door.sh");
+    try {
+      Files.writeString(
+          script, "[ -e \"$1\" ] || { echo 'no route to host'; exit 255; }; shift; exec \"$@\"\n");
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    return new RejoinTarget(control, door, "bash " + script + " " + door + " " + rejoin);
+  }
+
+  String rejoinCommand() {
+    return command;
+  }
+
+  void open() {
+    try {
+      Files.writeString(door, "");
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  void shut() {
+    try {
+      Files.deleteIfExists(door);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  @Override
+  public void close() {
+    control.close();
+  }
+}

@@ -1,0 +1,109 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.common.time.SystemTime;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that running the SQL suggested by a readiness finding resolves it. */
+@Tag("slow")
+class RemediesIT {
+  private static final String CLUSTER = "orders";
+
+  @TempDir private Path directory;
+  private final SystemTime time = new SystemTime();
+
+  @Test
+  void aUserWithoutRightsGetsThemOneAfterTheOther() throws SQLException {
+    LabSpec spec = LabSpec.synchronous(CLUSTER, directory, "eu", "us", "ap");
+    try (LabCluster cluster = LabCluster.start(spec, time);
+        LabControlDatabase room = new LabControlDatabase(directory)) {
+      SqlClient primary = SqlClient.on(cluster.nodes().getFirst());
+      LabNode full = cluster.nodes().getLast();
+      primary.execute(
+          "create role newcomer login password 'n'",
+          // With no right to act at all it is taken to be there for watching.
+          "grant execute on function pg_promote to newcomer",
+          "select pg_create_physical_replication_slot('us', true)");
+      SqlClient.on(cluster.nodes().get(1))
+          .execute("alter system set primary_slot_name = 'us'", "select pg_reload_conf()");
+      SqlClient.on(full).execute("alter system set max_replication_slots = 0");
+      full.server().restart();
+      room.declare(CLUSTER, cluster.nodes(), Policies.quick());
+
+      try (LabInstance labInstance = new LabInstance(settings(cluster, room), time, event -> {}).start()) {
+        for (String check : List.of("right-to-see", "right-to-promote", "right-to-fence")) {
+          primary.execute(statement(labInstance, check));
+          awaitRidOf(labInstance, check);
+        }
+
+        String right = statement(labInstance, "slots-missing-synchronous");
+        primary.execute("grant alter system on parameter primary_slot_name to newcomer");
+        assertThat(statement(labInstance, "slots-missing")).isEqualTo(right);
+        primary.execute(right);
+        Eventually.holds(
+            "only room is missing",
+            FaultLab.LIMIT,
+            () -> !statement(labInstance, "slots-missing").equals(right));
+
+        SqlClient.on(full).execute(statement(labInstance, "slots-missing"));
+        full.server().restart();
+        Eventually.holds(
+            "the program has made the slot",
+            FaultLab.LIMIT.multipliedBy(2),
+            () ->
+                SqlClient.on(full)
+                    .holds("select count(*) = 1 from pg_replication_slots where slot_name = 'us'"));
+        awaitRidOf(labInstance, "slots-missing");
+      }
+    }
+  }
+
+  private static LabInstanceSettings settings(LabCluster cluster, LabControlDatabase room) {
+    return new LabInstanceSettings(
+        "one",
+        room.server().address(),
+        cluster.nodes().stream().collect(Collectors.toMap(LabNode::name, LabNode::address)),
+        new Credentials("newcomer", "n", "postgres"),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static String statement(LabInstance labInstance, String check) {
+    Eventually.holds(check, FaultLab.LIMIT, () -> found(labInstance, check).isPresent());
+    return Objects.requireNonNull(found(labInstance, check).orElseThrow().statement());
+  }
+
+  private static void awaitRidOf(LabInstance labInstance, String check) {
+    Eventually.holds("no more " + check, FaultLab.LIMIT, () -> found(labInstance, check).isEmpty());
+  }
+
+  private static Optional<Finding> found(LabInstance labInstance, String check) {
+    try {
+      return labInstance.readying().now(new ClusterId(NodeFixtures.id(CLUSTER))).stream()
+          .flatMap(readiness -> readiness.findings().stream())
+          .filter(finding -> finding.check().equals(check))
+          .findFirst();
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError(stopped);
+    }
+  }
+}

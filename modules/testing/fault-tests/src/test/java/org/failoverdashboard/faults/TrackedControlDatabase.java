@@ -1,0 +1,25 @@
+package org.failoverdashboard.faults;
+
+import org.failoverdashboard.common.ControlDatabase;
+
+/** Remembers whether the migrated control database answered when it was last asked. */
+final class TrackedControlDatabase implements ControlDatabase {
+  private static final Status ANSWERS = new Status(State.READY, "it answers");
+
+  private volatile Status status = ANSWERS;
+
+  @Override
+  public Status status() {
+    return status;
+  }
+
+  @Override
+  public void reportAvailable() {
+    status = ANSWERS;
+  }
+
+  @Override
+  public void reportUnavailable(String reason) {
+    status = new Status(State.UNREACHABLE, reason);
+  }
+}

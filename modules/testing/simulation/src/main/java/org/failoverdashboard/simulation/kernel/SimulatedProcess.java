@@ -1,0 +1,171 @@
+package org.failoverdashboard.simulation.kernel;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.failoverdashboard.common.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated process with its own threads and clocks. It can be paused or killed. */
+public final class SimulatedProcess {
+  private final String name;
+  private final Scheduler scheduler;
+  private final BiConsumer<String, Throwable> broken;
+  private final Set<Fiber> fibers = new LinkedHashSet<>();
+  private final ProcessTime time;
+  private @Nullable Fiber running;
+  private boolean dead;
+  private long pausedUntil;
+  private int calls;
+  private Runnable beforeCall = () -> {};
+
+  /**
+   * @param broken is told of a fiber that ended by an exception nobody expects
+   */
+  public SimulatedProcess(String name, Scheduler scheduler, BiConsumer<String, Throwable> broken) {
+    this.name = name;
+    this.scheduler = scheduler;
+    this.broken = broken;
+    this.time = new ProcessTime(this, scheduler);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public ProcessTime time() {
+    return time;
+  }
+
+  public Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public boolean dead() {
+    return dead;
+  }
+
+  public long pausedUntil() {
+    return pausedUntil;
+  }
+
+  public void pause(Duration duration) {
+    pausedUntil = Math.max(pausedUntil, scheduler.now() + duration.toNanos());
+  }
+
+  /** Starts a thread of it. */
+  public Fiber start(String what, Fiber.Body body) {
+    if (dead) {
+      throw new Fiber.Killed();
+    }
+    Fiber fiber = new Fiber(scheduler, this, name + "/" + what, body);
+    fibers.add(fiber);
+    long ticket = fiber.newTicket();
+    scheduler.at(scheduler.now(), () -> fiber.wake(ticket));
+    return fiber;
+  }
+
+  /** Ends it: none of its threads does anything more, and all end at this moment. */
+  public void kill() {
+    dead = true;
+    fibers.forEach(fiber -> scheduler.at(scheduler.now(), fiber::resume));
+  }
+
+  /** Ends it when its world is over, and no event happens any more. */
+  public void close() {
+    dead = true;
+    List.copyOf(fibers).forEach(Fiber::resume);
+  }
+
+  /** What happens before its next calls to the outside: a pause or its end, for example. */
+  public void beforeCall(Runnable what) {
+    beforeCall = what;
+  }
+
+  /** How many calls to the outside it has made. */
+  public int calls() {
+    return calls;
+  }
+
+  /** Every call to the outside begins here: the process may be slow, paused or killed before it. */
+  public void call() throws InterruptedException {
+    if (dead) {
+      throw new Fiber.Killed();
+    }
+    calls++;
+    beforeCall.run();
+    if (dead) {
+      throw new Fiber.Killed();
+    }
+    if (pausedUntil > scheduler.now() || scheduler.random().nextInt(8) == 0) {
+      time.sleep(Duration.ofNanos(scheduler.random().nextInt(500_000)));
+    }
+  }
+
+  /** The thread that runs was interrupted where it could not say so; its next wait will. */
+  public void interruptAgain() {
+    current().remember();
+  }
+
+  Fiber current() {
+    return Objects.requireNonNull(running, "only a fiber of " + name + " may wait");
+  }
+
+  void running(@Nullable Fiber fiber) {
+    running = fiber;
+  }
+
+  void ended(Fiber fiber, @Nullable Throwable failure) {
+    fibers.remove(fiber);
+    if (failure != null) {
+      broken.accept(fiber.toString(), failure);
+    }
+  }
+
+  /**
+   * The clocks of a process: a monotonic one that begins anywhere, and a wall clock that jumps when
+   * somebody sets it.
+   */
+  public static final class ProcessTime implements Time {
+    private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+
+    /** A century in nanoseconds. */
+    private static final long FARTHEST = 3_000_000_000_000_000_000L;
+
+    private final SimulatedProcess process;
+    private final Scheduler scheduler;
+    private final long monotonicOffset;
+    private Duration wallOffset;
+
+    ProcessTime(SimulatedProcess process, Scheduler scheduler) {
+      this.process = process;
+      this.scheduler = scheduler;
+      this.monotonicOffset = scheduler.random().nextLong(-FARTHEST, FARTHEST);
+      this.wallOffset = Duration.ofMillis(scheduler.random().nextLong(-500, 500));
+    }
+
+    /** Somebody sets the wall clock. */
+    public void jump(Duration by) {
+      wallOffset = wallOffset.plus(by);
+    }
+
+    @Override
+    public Instant now() {
+      return BEGINNING.plusNanos(scheduler.now()).plus(wallOffset);
+    }
+
+    @Override
+    public long nanoTime() {
+      return monotonicOffset + scheduler.now();
+    }
+
+    @Override
+    public void sleep(Duration duration) throws InterruptedException {
+      new Promise<Boolean>(process).await(duration);
+    }
+  }
+}

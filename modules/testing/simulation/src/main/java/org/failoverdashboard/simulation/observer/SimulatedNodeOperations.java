@@ -1,0 +1,327 @@
+package org.failoverdashboard.simulation.observer;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.monitoring.domain.NodeException;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
+import org.failoverdashboard.simulation.postgres.ServerSession;
+
+/**
+ * Implements node operations on simulated servers, mirroring the production SQL statement by
+ * statement.
+ */
+final class SimulatedNodeOperations implements NodeOperations {
+  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration POLL = Duration.ofMillis(3);
+  private static final Duration RELOAD_EVERY = Duration.ofMillis(20);
+
+  /** A server's name is all that a connection string holds here. */
+  private static final String HOST = "host=";
+
+  private final SimulatedProcess process;
+  private final Connections connections;
+  private final Predicate<Node> gone;
+  private final ToIntFunction<Node> timelineSeen;
+  private final InstanceEnvironment.Effects effects;
+  private final DisabledSafeguard disabledSafeguard;
+
+  /**
+   * @param effects is told of every effect in the moment in which a server takes it
+   */
+  SimulatedNodeOperations(
+      SimulatedProcess process,
+      Connections connections,
+      Predicate<Node> gone,
+      ToIntFunction<Node> timelineSeen,
+      InstanceEnvironment.Effects effects,
+      DisabledSafeguard disabledSafeguard) {
+    this.process = process;
+    this.connections = connections;
+    this.gone = gone;
+    this.timelineSeen = timelineSeen;
+    this.effects = effects;
+    this.disabledSafeguard = disabledSafeguard;
+  }
+
+  @Override
+  public Upstream upstream(Node standby) throws NodeOperationException {
+    return on(standby, ANSWER, SimulatedNodeOperations::upstream);
+  }
+
+  private static Upstream upstream(SimulatedServer server) {
+    String name = server.settings().upstream();
+    return new Upstream(name.isEmpty() ? "" : HOST + name, server.systemIdentifier());
+  }
+
+  @Override
+  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException, InterruptedException {
+    if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
+      Cut uncut = on(standby, ANSWER, SimulatedNodeOperations::read);
+      return new StandbyPosition(standby, uncut.position(), uncut.timeline(), uncut.paused());
+    }
+    on(standby, ANSWER, server -> setUpstream(FailoverStep.CUT, server, ""));
+    long begun = process.time().nanoTime();
+    while (process.time().nanoTime() - begun < patience.toNanos()) {
+      Cut cut = on(standby, ANSWER, SimulatedNodeOperations::read);
+      if (!cut.inRecovery()) {
+        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      }
+      if (!cut.receiving()) {
+        int timeline = Math.max(cut.timeline(), timelineSeen.applyAsInt(standby));
+        Lsn position =
+            disabledSafeguard == DisabledSafeguard.POSITIONS_INVENTED ? new Lsn(Long.MAX_VALUE) : cut.position();
+        return new StandbyPosition(standby, position, timeline, cut.paused());
+      }
+      process.time().sleep(POLL);
+    }
+    throw new NodeOperationException(false, standby.name() + " still receives WAL");
+  }
+
+  private record Cut(
+      boolean inRecovery, boolean receiving, Lsn position, int timeline, boolean paused) {}
+
+  private static Cut read(SimulatedServer server) {
+    return new Cut(
+        server.standby(),
+        server.receiver().running(),
+        server.position(),
+        server.timeline(),
+        server.replayPaused());
+  }
+
+  @Override
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
+    return cut;
+  }
+
+  @Override
+  public Promoted promote(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    boolean allowed = on(standby, ANSWER, this::promoteUnlessFollowing);
+    if (!allowed) {
+      throw new NodeOperationException(false, standby.name() + " has an upstream again: not promoted");
+    }
+    long begun = process.time().nanoTime();
+    while (process.time().nanoTime() - begun < patience.toNanos()) {
+      Promoted promoted = on(standby, ANSWER, SimulatedNodeOperations::promoted);
+      if (promoted.timeline() > 0) {
+        return promoted;
+      }
+      process.time().sleep(POLL);
+    }
+    throw new NodeOperationException(false, standby.name() + " is still in recovery");
+  }
+
+  private boolean promoteUnlessFollowing(SimulatedServer server) {
+    boolean cut = server.settings().upstream().isEmpty() || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
+    if (server.standby() && !cut) {
+      return false;
+    }
+    effects.taken(FailoverStep.PROMOTE, server);
+    server.promote(process.name());
+    return true;
+  }
+
+  private static Promoted promoted(SimulatedServer server) {
+    if (server.standby()) {
+      return new Promoted(0, Lsn.ZERO);
+    }
+    server.settings().lower();
+    return new Promoted(server.timeline(), server.position());
+  }
+
+  @Override
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    return doing(
+        primary,
+        () -> connections.with(primary, patience, session -> prove(session, standbys, patience)));
+  }
+
+  private WriteDurability prove(ServerSession session, boolean standbys, Duration patience)
+      throws NodeException, InterruptedException {
+    session.call(patience, server -> noted(FailoverStep.PROVE, server));
+    if (standbys) {
+      session.commit("proof", patience);
+      return WriteDurability.ACKNOWLEDGED;
+    }
+    boolean waits = session.call(patience, server -> server.commitLocally("local proof"));
+    return waits ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
+  }
+
+  @Override
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    if (upstream.isEmpty()) {
+      throw new NodeOperationException(false, standby.name() + " had no primary_conninfo to go by");
+    }
+    on(standby, ANSWER, server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
+    long begun = process.time().nanoTime();
+    while (process.time().nanoTime() - begun < patience.toNanos()) {
+      if (on(standby, ANSWER, server -> streams(server, after))) {
+        return;
+      }
+      if (!on(standby, ANSWER, SimulatedServer::standby)) {
+        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      }
+      process.time().sleep(RELOAD_EVERY);
+    }
+    throw new NodeOperationException(false, standby.name() + " does not stream");
+  }
+
+  private static boolean streams(SimulatedServer server, int after) {
+    boolean there = server.receiver().streaming() && server.timeline() > after;
+    if (!there) {
+      server.receiver().reloaded();
+    }
+    return there;
+  }
+
+  @Override
+  public int fence(Node node) throws NodeOperationException {
+    return uninterrupted(
+        node,
+        server -> {
+          effects.fenced(server);
+          if (disabledSafeguard == DisabledSafeguard.FENCE_SKIPPED) {
+            return 0;
+          }
+          server.settings().fence(disabledSafeguard != DisabledSafeguard.FENCE_FOR_THE_OBEDIENT);
+          return server.endClients();
+        });
+  }
+
+  @Override
+  public boolean fenceInRecovery(Node standby) throws NodeOperationException {
+    fence(standby);
+    return uninterrupted(standby, SimulatedServer::standby);
+  }
+
+  @Override
+  public void unfence(Node node) throws NodeOperationException {
+    uninterrupted(
+        node,
+        server -> {
+          effects.taken(FailoverStep.LIFT, server);
+          server.settings().lower();
+          return true;
+        });
+  }
+
+  @Override
+  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
+    return uninterrupted(
+        primary,
+        server -> {
+          effects.taken(FailoverStep.QUIESCE, server);
+          if (disabledSafeguard != DisabledSafeguard.QUIESCE_SKIPPED) {
+            server.settings().quiesce(term);
+            server.endClients();
+          }
+          return server.writeOnItsOwn("quiesced");
+        });
+  }
+
+  /** No receiver of any world outlives its cut. */
+  @Override
+  public int endSenders(Node primary, Collection<String> receivers) {
+    throw new UnsupportedOperationException("a cut standby receives nothing in a world");
+  }
+
+  @Override
+  public Lsn catchUp(Node standby, Lsn position, Duration patience)
+      throws NodeOperationException, InterruptedException {
+    long begun = process.time().nanoTime();
+    Lsn held = on(standby, ANSWER, SimulatedServer::position);
+    while (held.compareTo(position) < 0 && process.time().nanoTime() - begun < patience.toNanos()) {
+      process.time().sleep(POLL);
+      held = on(standby, ANSWER, SimulatedServer::position);
+    }
+    return held;
+  }
+
+  @Override
+  public void release(Node primary, long term) throws NodeOperationException {
+    uninterrupted(
+        primary,
+        server -> {
+          effects.taken(FailoverStep.RELEASE, server);
+          if (server.settings().quiescedIn(term)) {
+            server.settings().lower();
+          }
+          return true;
+        });
+  }
+
+  /** No operator of any world orders that. */
+  @Override
+  public void setSynchronousStandbys(Node primary, String before, String names) {
+    throw new UnsupportedOperationException("for whom commits wait is not changed in a world");
+  }
+
+  @Override
+  public void reattach(Node standby, String upstream) throws NodeOperationException {
+    uninterrupted(standby, server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST, "")));
+  }
+
+  private boolean setUpstream(FailoverStep step, SimulatedServer server, String upstream) {
+    effects.taken(step, server);
+    server.settings().upstream(upstream);
+    server.receiver().reloaded();
+    return true;
+  }
+
+  private boolean noted(FailoverStep step, SimulatedServer server) {
+    effects.taken(step, server);
+    return true;
+  }
+
+  /** What is asked of a server. */
+  @FunctionalInterface
+  private interface Question<T> {
+    T of(SimulatedServer server) throws NodeException;
+  }
+
+  @FunctionalInterface
+  private interface Doing<T> {
+    T now() throws NodeException, InterruptedException;
+  }
+
+  private <T> T on(Node node, Duration patience, Question<T> question) throws NodeOperationException {
+    return uninterrupted(node, question, patience);
+  }
+
+  private <T> T uninterrupted(Node node, Question<T> question) throws NodeOperationException {
+    return uninterrupted(node, question, ANSWER);
+  }
+
+  /** A driver that is interrupted in a read gives its connection up. */
+  private <T> T uninterrupted(Node node, Question<T> question, Duration patience)
+      throws NodeOperationException {
+    try {
+      return doing(
+          node,
+          () -> connections.with(node, patience, session -> session.call(patience, question::of)));
+    } catch (InterruptedException cancelled) {
+      process.interruptAgain();
+      throw new NodeOperationException(false, node.name() + ": interrupted");
+    }
+  }
+
+  private <T> T doing(Node node, Doing<T> work) throws NodeOperationException, InterruptedException {
+    try {
+      return work.now();
+    } catch (NodeException failure) {
+      throw new NodeOperationException(gone.test(node), node.name() + ": " + failure.detail());
+    }
+  }
+}

@@ -1,0 +1,506 @@
+package org.failoverdashboard.simulation.postgres;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.domain.NodeException;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.simulation.kernel.Scheduler;
+import org.failoverdashboard.simulation.net.HostNetwork;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated PostgreSQL server with persistent and volatile state. */
+public final class SimulatedServer {
+  /** Whether anything runs there. */
+  public enum Life {
+    RUNNING,
+    /** It starts, or is in crash recovery. */
+    STARTING,
+    /** The host is there, and nothing listens. */
+    STOPPED,
+    /** The host has no power: nothing answers at all. */
+    DARK
+  }
+
+  private final String name;
+  private final String systemIdentifier;
+  private final Scheduler scheduler;
+  private final HostNetwork network;
+  private final ServerEventListener serverEventListener;
+  private final Wal wal = new Wal();
+  private final WalSenders senders;
+  private final SimulatedWalReceiver receiver;
+  private final PendingCommits commits;
+  private final AlteredSettings settings = new AlteredSettings();
+  private final Set<ServerSession> sessions = new LinkedHashSet<>();
+  private final List<Runnable> frozen = new ArrayList<>();
+  private Life life = Life.RUNNING;
+  private int lives = 1;
+  private long startedAt;
+  private boolean hung;
+  private boolean wedged;
+  private boolean full;
+  private boolean standby;
+  private boolean promoting;
+  private boolean replayPaused;
+  private long worksSince;
+  private @Nullable FailureKind rejecting;
+
+  /**
+   * @param systemIdentifier what all copies of one database share
+   */
+  public SimulatedServer(
+      String name,
+      String systemIdentifier,
+      Scheduler scheduler,
+      HostNetwork network,
+      ServerEventListener serverEventListener) {
+    this.name = name;
+    this.systemIdentifier = systemIdentifier;
+    this.scheduler = scheduler;
+    this.network = network;
+    this.serverEventListener = serverEventListener;
+    this.senders = new WalSenders(this, scheduler, network);
+    this.receiver = new SimulatedWalReceiver(this, scheduler, network);
+    this.commits = new PendingCommits(this, serverEventListener);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public String systemIdentifier() {
+    return systemIdentifier;
+  }
+
+  public AlteredSettings settings() {
+    return settings;
+  }
+
+  public Life life() {
+    return life;
+  }
+
+  public boolean standby() {
+    return standby;
+  }
+
+  public boolean replayPaused() {
+    return replayPaused;
+  }
+
+  public long startedAt() {
+    return startedAt;
+  }
+
+  public SimulatedWalReceiver receiver() {
+    return receiver;
+  }
+
+  public WalSenders senders() {
+    return senders;
+  }
+
+  PendingCommits commits() {
+    return commits;
+  }
+
+  Wal wal() {
+    return wal;
+  }
+
+  ServerEventListener happenings() {
+    return serverEventListener;
+  }
+
+  public int timeline() {
+    return wal.timeline();
+  }
+
+  /** The file of its timeline's history. */
+  public String history() {
+    return wal.history();
+  }
+
+  public Lsn position() {
+    return wal.end();
+  }
+
+  /** Tells its lives apart: whoever is connected to an earlier one is connected no more. */
+  public int currentLife() {
+    return lives;
+  }
+
+  int lives() {
+    return lives;
+  }
+
+  public boolean works() {
+    return life == Life.RUNNING && !hung;
+  }
+
+  public boolean rejecting() {
+    return rejecting != null;
+  }
+
+  /** A row written here now. */
+  public WalRecord newRow(long id, String what) {
+    return new WalRecord(id, wal.timeline(), what);
+  }
+
+  boolean recovers() {
+    return works() && standby && !promoting;
+  }
+
+  /** Since when it has run without a break; meaningless while it does not. */
+  public long worksSince() {
+    return worksSince;
+  }
+
+  public boolean wedged() {
+    return wedged;
+  }
+
+  /** It runs, and a client that asks for a write gets one. */
+  public boolean takesWrites() {
+    return works() && !standby && !settings.readOnly();
+  }
+
+  public boolean holds(WalRecord walRecord, int index) {
+    return wal.holds(walRecord, index);
+  }
+
+  // ---- what arrives over the network
+
+  /** Somebody connects; the answer is the server's present life. */
+  void connect(Consumer<Reply<Integer>> reply) {
+    switch (life) {
+      case DARK -> {}
+      case STOPPED -> reply.accept(refusal(FailureKind.REFUSED));
+      case STARTING -> reply.accept(refusal(FailureKind.STARTING_UP));
+      case RUNNING -> whenThawed(() -> signIn(reply));
+    }
+  }
+
+  private void signIn(Consumer<Reply<Integer>> reply) {
+    FailureKind reason = rejecting;
+    reply.accept(reason == null ? new Reply.Result<>(lives) : refusal(reason));
+  }
+
+  private Reply<Integer> refusal(FailureKind kind) {
+    return new Reply.Error<>(new NodeException(kind, name + ": " + kind));
+  }
+
+  /** Something arrives on a connection to that life of the server. */
+  public void arrive(int toLife, Runnable work, Runnable reset) {
+    if (life == Life.DARK) {
+      return;
+    }
+    if (life != Life.RUNNING || toLife != lives) {
+      reset.run();
+      return;
+    }
+    whenThawed(work);
+  }
+
+  private void whenThawed(Runnable work) {
+    if (hung) {
+      frozen.add(work);
+    } else {
+      work.run();
+    }
+  }
+
+  void attach(ServerSession session) {
+    sessions.add(session);
+  }
+
+  void detach(ServerSession session) {
+    sessions.remove(session);
+  }
+
+  // ---- faults
+
+  /** All of its processes end; the host's kernel says so to everybody connected. */
+  public void kill() {
+    exit(NodeException.Exit.CRASH);
+  }
+
+  /** A fast shutdown. */
+  public void shutDown() {
+    exit(NodeException.Exit.SHUTDOWN);
+  }
+
+  /** Kills the server and replaces its volume with a snapshot taken before the first row. */
+  public void loseVolume() {
+    kill();
+    wal.truncate(wal.size());
+  }
+
+  private void exit(NodeException.Exit how) {
+    if (life == Life.STOPPED || life == Life.DARK) {
+      return;
+    }
+    stop(Life.STOPPED);
+    List.copyOf(sessions).forEach(session -> session.exited(how));
+    senders.hostSaysBye();
+    receiver.hostSaysBye();
+    sessions.clear();
+    forgetConnections();
+  }
+
+  /** The host loses its power: nobody is told anything. */
+  public void powerOff() {
+    stop(Life.DARK);
+    network.forgetHeldBy(name);
+    sessions.clear();
+    forgetConnections();
+  }
+
+  private void stop(Life to) {
+    life = to;
+    lives++;
+    hung = false;
+    promoting = false;
+    frozen.clear();
+    commits.lose();
+  }
+
+  private void forgetConnections() {
+    senders.forget();
+    receiver.forget();
+  }
+
+  /** The host is there again, and the server starts: crash recovery takes a while. */
+  public void start(Duration recovery) {
+    if (life == Life.RUNNING || life == Life.STARTING) {
+      return;
+    }
+    life = Life.STARTING;
+    int starting = lives;
+    scheduler.after(
+        recovery,
+        () -> {
+          if (life == Life.STARTING && lives == starting) {
+            life = Life.RUNNING;
+            startedAt = scheduler.now();
+            worksSince = startedAt;
+            receiver.started();
+          }
+        });
+  }
+
+  public void hang() {
+    hung = life == Life.RUNNING;
+  }
+
+  public void thaw() {
+    if (!hung) {
+      return;
+    }
+    hung = false;
+    worksSince = scheduler.now();
+    List<Runnable> waiting = List.copyOf(frozen);
+    frozen.clear();
+    waiting.forEach(work -> scheduler.at(scheduler.now(), () -> thawed(work)));
+    receiver.tick();
+  }
+
+  private void thawed(Runnable work) {
+    if (life == Life.RUNNING) {
+      whenThawed(work);
+    }
+  }
+
+  /** Its disk takes no writes any more, or takes them again. */
+  public void wedge(boolean on) {
+    wedged = on;
+    commits.flush();
+  }
+
+  /** Its tables have no room left; its WAL is on another disk. */
+  public void fill() {
+    full = true;
+  }
+
+  public boolean full() {
+    return full;
+  }
+
+  public void pauseReplay(boolean on) {
+    replayPaused = on;
+  }
+
+  /** From now on it takes no new connection, and says why; null: it takes them again. */
+  public void reject(@Nullable FailureKind kind) {
+    rejecting = kind;
+  }
+
+  /** It takes no new connection, and those there are end too. */
+  public void rejectAll(FailureKind kind) {
+    reject(kind);
+    List.copyOf(sessions).forEach(ServerSession::reset);
+    sessions.clear();
+  }
+
+  // ---- what the server does by itself and at somebody's word
+
+  /** What a server does every now and then. */
+  public void tick() {
+    if (works()) {
+      receiver.tick();
+      senders.tick();
+    }
+  }
+
+  /** {@code pg_promote(false)}. */
+  public void promote(String why) {
+    if (!standby || promoting) {
+      return;
+    }
+    promoting = true;
+    int now = lives;
+    receiver.stop();
+    serverEventListener.promotionBegins(this, why);
+    scheduler.afterNanos(
+        scheduler.random().nextLong(5_000_000, 80_000_000), () -> finishPromotion(now));
+  }
+
+  private void finishPromotion(int promoted) {
+    if (lives != promoted || !promoting) {
+      return;
+    }
+    if (hung || replayPaused || wedged) {
+      scheduler.after(Duration.ofMillis(20), () -> finishPromotion(promoted));
+      return;
+    }
+    promoting = false;
+    standby = false;
+    wal.fork();
+    wal.append(serverEventListener.newRow(this, "end of recovery"));
+    serverEventListener.promoted(this);
+    senders.send();
+  }
+
+  /**
+   * A client asks for a commit.
+   *
+   * @param insists it sets its transactions to read-write, whatever the default is
+   * @param answer true when it is acknowledged; false when the client is told that it failed
+   */
+  public void commit(String what, boolean insists, Consumer<Boolean> answer) {
+    commits.commit(what, insists, answer);
+  }
+
+  /**
+   * A commit that waits for this server's own disk only.
+   *
+   * @return whether other commits wait for standbys
+   * @throws NodeException when it takes no writes, or its disk none
+   */
+  public boolean commitLocally(String what) throws NodeException {
+    if (!takesWrites() || wedged) {
+      throw new NodeException(FailureKind.ERROR, name + " takes no writes");
+    }
+    wal.append(serverEventListener.newRow(this, what));
+    senders.send();
+    return settings.synchronous().count() > 0;
+  }
+
+  /**
+   * What a primary writes that takes no commits.
+   *
+   * @return the end of its WAL after that
+   * @throws NodeException when it is no primary, or its disk takes nothing
+   */
+  public Lsn writeOnItsOwn(String what) throws NodeException {
+    if (standby || wedged) {
+      throw new NodeException(FailureKind.ERROR, name + " writes nothing");
+    }
+    wal.append(serverEventListener.newRow(this, what));
+    senders.send();
+    return position();
+  }
+
+  /** The wait event of the session that commits that, as {@code pg_stat_activity} has it. */
+  public String waitsFor(String what) {
+    return commits.waitsFor(what);
+  }
+
+  /** {@code pg_cancel_backend} of the session that commits that. */
+  public boolean cancelWait(String what) {
+    return commits.cancel(what);
+  }
+
+  public void cancelOldestWait() {
+    commits.cancelOldest();
+  }
+
+  @Override
+  public String toString() {
+    return "%s: %s%s%s%s%s, timeline %d, %d rows, upstream '%s', receiver %s"
+        .formatted(
+            name,
+            life,
+            hung ? " hung" : "",
+            wedged ? " wedged" : "",
+            standby ? " standby" : " primary",
+            settings.readOnly() ? " read-only" : "",
+            wal.timeline(),
+            wal.size(),
+            settings.upstream(),
+            receiver);
+  }
+
+  /** Every session of a client is ended; what waited is never acknowledged. */
+  public int endClients() {
+    return commits.lose();
+  }
+
+  /**
+   * On its host somebody restores it to an older state, and has it take writes: it opens a later
+   * timeline (PostgreSQL manual, 26.3.6).
+   *
+   * @param rows how many it lacks then
+   */
+  public void restore(int rows) {
+    kill();
+    standby = false;
+    settings.lower();
+    settings.upstream("");
+    wal.truncate(rows);
+    wal.fork();
+    wal.append(serverEventListener.newRow(this, "end of recovery"));
+    start(Duration.ofMillis(300));
+  }
+
+  /** On its host somebody makes it a new copy of that server, and starts it as its standby. */
+  public void copyOf(SimulatedServer primary) {
+    kill();
+    wal.replaceBy(primary.wal);
+    standby = true;
+    settings.lower();
+    settings.upstream(primary.name());
+    settings.synchronous(primary.settings().synchronous());
+    start(Duration.ofMillis(300));
+  }
+
+  /** On its host somebody makes a standby of it that streams from nobody; its history stays. */
+  public void restartAsStandby() {
+    kill();
+    standby = true;
+    settings.upstream("");
+    start(Duration.ofMillis(300));
+  }
+
+  /** How the cluster is set up before the world begins. */
+  public void beginAsStandbyOf(SimulatedServer primary) {
+    standby = true;
+    settings.upstream(primary.name());
+    receiver.started();
+  }
+}
