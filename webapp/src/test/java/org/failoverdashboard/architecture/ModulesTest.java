@@ -8,17 +8,16 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import java.util.List;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
-import org.w3c.dom.Document;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.w3c.dom.Document;
 
 /** Enforces the module boundaries of docs/architecture.md. */
 final class ModulesTest {
@@ -28,7 +27,16 @@ final class ModulesTest {
   @Test
   void everyModuleIsScanned() {
     for (String module :
-        List.of("common", "regions", "access", "monitoring", "core", "failover", "history", "alerting", "web")) {
+        List.of(
+            "common",
+            "regions",
+            "access",
+            "monitoring",
+            "core",
+            "failover",
+            "history",
+            "alerting",
+            "web")) {
       assertThat(PRODUCT.that(resideInAPackage(ROOT + module + ".."))).as(module).isNotEmpty();
     }
   }
@@ -97,7 +105,11 @@ final class ModulesTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(
-                ROOT + "embedded..", ROOT + "lab..", ROOT + "fixtures..", ROOT + "launcher..", ROOT + "bench.."))
+                ROOT + "embedded..",
+                ROOT + "lab..",
+                ROOT + "fixtures..",
+                ROOT + "launcher..",
+                ROOT + "bench.."))
         .check(PRODUCT);
   }
 
@@ -115,7 +127,8 @@ final class ModulesTest {
                 "java.math..",
                 "org.jspecify..",
                 ROOT + "core..",
-                ROOT + "common..", ROOT + "regions.api..",
+                ROOT + "common..",
+                ROOT + "regions.api..",
                 ROOT + "monitoring.api.."))
         .check(PRODUCT);
   }
@@ -141,8 +154,12 @@ final class ModulesTest {
 
   @Test
   void commonDependsOnNoOtherModule() {
-    noClasses().that().resideInAPackage(ROOT + "common..").should()
-        .dependOnClassesThat(resideInAPackage(ROOT + ".").and(resideOutsideOfPackage(ROOT + "common..")))
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + "common..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage(ROOT + ".").and(resideOutsideOfPackage(ROOT + "common..")))
         .check(PRODUCT);
   }
 
@@ -150,11 +167,18 @@ final class ModulesTest {
   void productModulesUseTestToolingOnlyInTestScope() throws Exception {
     List<Path> tooling = modulesIn("../modules/testing");
     assertThat(tooling).isNotEmpty();
-    for (Path module : Stream.concat(modulesIn("..").stream(), modulesIn("../modules").stream()).toList()) {
-      Document pom = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(module.resolve("pom.xml").toFile());
+    for (Path module :
+        Stream.concat(modulesIn("..").stream(), modulesIn("../modules").stream()).toList()) {
+      Document pom =
+          DocumentBuilderFactory.newInstance()
+              .newDocumentBuilder()
+              .parse(module.resolve("pom.xml").toFile());
       for (Path tool : tooling) {
-        String dependency = "//dependency[artifactId='%s' and not(scope='test')]".formatted(tool.getFileName());
-        assertThat(XPathFactory.newInstance().newXPath().evaluate(dependency, pom)).as(module.toString()).isEmpty();
+        String dependency =
+            "//dependency[artifactId='%s' and not(scope='test')]".formatted(tool.getFileName());
+        assertThat(XPathFactory.newInstance().newXPath().evaluate(dependency, pom))
+            .as(module.toString())
+            .isEmpty();
       }
     }
   }

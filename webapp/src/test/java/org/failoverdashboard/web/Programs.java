@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
@@ -30,7 +30,8 @@ public final class Programs {
   }
 
   /** On ports that nobody has, with the data that the directory holds. */
-  public static DashboardServerSettings keepingData(Path directory, Map<String, String> environment) {
+  public static DashboardServerSettings keepingData(
+      Path directory, Map<String, String> environment) {
     return settings(directory, environment, true);
   }
 

@@ -95,7 +95,8 @@ final class KubernetesIT {
       assertThat(leadsTo(program, serviceController, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
       assertThat(leadsTo(program, serviceController, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
       assertThat(leadsTo(program, services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
-      assertThat(leadsTo(program, serviceController, 3, "billing-six")).isEqualTo("2001:db8::4 5432");
+      assertThat(leadsTo(program, serviceController, 3, "billing-six"))
+          .isEqualTo("2001:db8::4 5432");
     }
   }
 
@@ -133,10 +134,16 @@ final class KubernetesIT {
   }
 
   /** An address of the other kind takes two rounds. */
-  private String leadsTo(FakeDashboardApi program, KubernetesServiceController serviceController, long term, String primary)
+  private String leadsTo(
+      FakeDashboardApi program,
+      KubernetesServiceController serviceController,
+      long term,
+      String primary)
       throws IOException {
     program.publish(term, primary);
-    assertThat(Stream.of(serviceController.reconcile(), serviceController.reconcile()).flatMap(List::stream))
+    assertThat(
+            Stream.of(serviceController.reconcile(), serviceController.reconcile())
+                .flatMap(List::stream))
         .allMatch(news -> news.startsWith("postgres-billing routes to " + primary));
     run("kubectl -n failover get service postgres-billing");
     return run(

@@ -114,7 +114,8 @@ final class PrimaryServicesTest {
   }
 
   private KubernetesServiceController services() throws IOException {
-    return new KubernetesServiceController(program.uri(), account.resolve("token"), kubernetes.uri(), account);
+    return new KubernetesServiceController(
+        program.uri(), account.resolve("token"), kubernetes.uri(), account);
   }
 
   /** As kube-proxy reads it: the Service selects no pods, and its port has the slice's by name. */

@@ -42,7 +42,11 @@ public final class ChildProcess {
    * @param log is appended to
    */
   public static ChildProcess start(
-      ProcessUser user, List<String> command, Map<String, String> environment, Path directory, Path log)
+      ProcessUser user,
+      List<String> command,
+      Map<String, String> environment,
+      Path directory,
+      Path log)
       throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(new ArrayList<>(command))

@@ -57,7 +57,8 @@ final class ChildProcessLauncher {
   }
 
   static void killAllAtEnd() {
-    Runtime.getRuntime().addShutdownHook(new Thread(ChildProcessLauncher::killAll, "end-child-processes"));
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(ChildProcessLauncher::killAll, "end-child-processes"));
   }
 
   /** Has children ended in order when this JVM ends; all shutdown hooks run at once. */

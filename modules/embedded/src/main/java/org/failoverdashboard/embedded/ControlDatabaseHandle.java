@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
-import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -53,7 +53,8 @@ public final class ControlDatabaseHandle implements AutoCloseable {
     return start(server, ControlDatabaseRoles.RUNTIME, secrets);
   }
 
-  static ControlDatabaseHandle start(PostgresServer server, String role, InstallationSecrets secrets) {
+  static ControlDatabaseHandle start(
+      PostgresServer server, String role, InstallationSecrets secrets) {
     server.start();
     new ControlDatabaseRoles(server, secrets).prepare();
     return new ControlDatabaseHandle(embedded(server.port(), role, secrets), server);

@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
  * Creates the embedded control database with its owner role and runtime role. Neither role has the

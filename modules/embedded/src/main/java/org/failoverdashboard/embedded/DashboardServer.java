@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,8 @@ public final class DashboardServer implements AutoCloseable {
   private final @Nullable PostgresServer database;
   private final @Nullable RedisServer redis;
 
-  private DashboardServer(DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
+  private DashboardServer(
+      DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
     this.settings = settings;
     this.secrets = secrets;
     this.metricsPassword =
@@ -105,7 +106,9 @@ public final class DashboardServer implements AutoCloseable {
    */
   public boolean awaitUsable() {
     boolean ready = false;
-    for (int round = 0; !ready && round < ROUNDS && liberty.controlDatabaseError().isEmpty(); round++) {
+    for (int round = 0;
+        !ready && round < ROUNDS && liberty.controlDatabaseError().isEmpty();
+        round++) {
       ready = liberty.isReadyWithin(ROUND);
     }
     if (!ready && hasToGetReady(settings)) {
@@ -213,7 +216,8 @@ public final class DashboardServer implements AutoCloseable {
     return environment;
   }
 
-  static PostgresServer database(DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
+  static PostgresServer database(
+      DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
     return database(secrets, settings.directory().resolve("control"), time);
   }
 
@@ -225,7 +229,8 @@ public final class DashboardServer implements AutoCloseable {
         time);
   }
 
-  private static RedisServer redis(DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
+  private static RedisServer redis(
+      DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
     Path data = settings.directory().resolve("redis");
     int port = PortAllocator.shared().next();
     return new RedisServer(

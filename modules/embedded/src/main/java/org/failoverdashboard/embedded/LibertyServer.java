@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +125,11 @@ public final class LibertyServer implements AutoCloseable {
       prepare();
       process =
           ChildProcess.start(
-              new ProcessUser.CurrentOsUser(), command(), environment(), settings.outputDirectory(), log());
+              new ProcessUser.CurrentOsUser(),
+              command(),
+              environment(),
+              settings.outputDirectory(),
+              log());
     } catch (IOException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
@@ -164,7 +168,8 @@ public final class LibertyServer implements AutoCloseable {
    * Returns a warning if the listen address is not local. Liberty would start without that
    * listener.
    */
-  public static Optional<String> nonLocalAddressWarning(String scheme, Map<String, String> variables) {
+  public static Optional<String> nonLocalAddressWarning(
+      String scheme, Map<String, String> variables) {
     String host = host(scheme, variables);
     return refusal(host, 0).isEmpty()
         ? Optional.empty()

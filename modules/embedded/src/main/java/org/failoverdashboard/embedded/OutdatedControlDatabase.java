@@ -8,8 +8,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
  * Manages an embedded control database from an older PostgreSQL major version during its upgrade.
@@ -42,7 +42,8 @@ public final class OutdatedControlDatabase {
    *
    * @param cache contains the binaries of earlier releases
    */
-  public static Optional<OutdatedControlDatabase> find(DashboardServerSettings settings, BinaryCache cache) {
+  public static Optional<OutdatedControlDatabase> find(
+      DashboardServerSettings settings, BinaryCache cache) {
     if (!settings.hasOwnDatabase()) {
       return Optional.empty();
     }
@@ -84,7 +85,9 @@ public final class OutdatedControlDatabase {
     PostgresSettings present = DashboardServer.database(settings, secrets, time).settings();
     // Whatever release made the tables: the owner reads all of them.
     return ControlDatabaseHandle.start(
-        new PostgresServer(present.installedIn(programs), time), ControlDatabaseRoles.OWNER, secrets);
+        new PostgresServer(present.installedIn(programs), time),
+        ControlDatabaseRoles.OWNER,
+        secrets);
   }
 
   /** Creates the replacement database. */

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
-import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,10 @@ public final class StagedControlDatabase implements AutoCloseable {
     Path place = settings.directory().resolve("control");
     if (!settings.hasOwnDatabase()) {
       return new StagedControlDatabase(
-          ControlDatabaseHandle.givenOwner(settings), ControlDatabaseHandle.givenUser(settings), null, place);
+          ControlDatabaseHandle.givenOwner(settings),
+          ControlDatabaseHandle.givenUser(settings),
+          null,
+          place);
     }
     endRenaming(place);
     if (Files.exists(place)) {
@@ -61,11 +64,13 @@ public final class StagedControlDatabase implements AutoCloseable {
   static StagedControlDatabase begin(DashboardServerSettings settings, Time time) {
     Path place = settings.directory().resolve("control");
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
-    PostgresServer server = DashboardServer.database(secrets, place.resolveSibling("control.new"), time);
+    PostgresServer server =
+        DashboardServer.database(secrets, place.resolveSibling("control.new"), time);
     remove(server.dataDirectory());
     server.start();
     new ControlDatabaseRoles(server, secrets).prepare();
-    DataSource owner = ControlDatabaseHandle.embedded(server.port(), ControlDatabaseRoles.OWNER, secrets);
+    DataSource owner =
+        ControlDatabaseHandle.embedded(server.port(), ControlDatabaseRoles.OWNER, secrets);
     return new StagedControlDatabase(owner, ControlDatabaseRoles.RUNTIME, server, place);
   }
 

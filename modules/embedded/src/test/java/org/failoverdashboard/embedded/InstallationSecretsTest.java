@@ -30,9 +30,12 @@ class InstallationSecretsTest {
     InstallationSecrets begun = InstallationSecrets.withNewKey(directory);
     InstallationSecrets.keyReplaced(directory, NOW);
 
-    assertThat(InstallationSecrets.toStartWith(directory, NOW.plus(Duration.ofHours(12))).previousKey())
+    assertThat(
+            InstallationSecrets.toStartWith(directory, NOW.plus(Duration.ofHours(12)))
+                .previousKey())
         .isEqualTo(begun.previousKey());
-    InstallationSecrets later = InstallationSecrets.toStartWith(directory, NOW.plus(Duration.ofHours(25)));
+    InstallationSecrets later =
+        InstallationSecrets.toStartWith(directory, NOW.plus(Duration.ofHours(25)));
     assertThat(later.previousKey()).isNull();
     assertThat(later.secretKey()).isEqualTo(begun.secretKey());
     assertThat(later.adminPassword()).isEqualTo(begun.adminPassword());

@@ -15,9 +15,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +35,8 @@ class PostgresServerIT {
   static Stream<ProcessUser> everyWayOfThisMachine() {
     return switch (ProcessUser.detect()) {
       case ProcessUser.CurrentOsUser me -> Stream.of(me);
-      case ProcessUser.UserNamespace namespace -> Stream.of(namespace, ProcessUser.UnprivilegedUser.NOBODY);
+      case ProcessUser.UserNamespace namespace ->
+          Stream.of(namespace, ProcessUser.UnprivilegedUser.NOBODY);
       case ProcessUser.UnprivilegedUser unprivilegedUser -> Stream.of(unprivilegedUser);
     };
   }

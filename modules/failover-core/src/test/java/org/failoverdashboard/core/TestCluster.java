@@ -12,13 +12,16 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DecisionContext;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
-import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -30,18 +33,15 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.regions.api.policy.FailureResponse;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -227,7 +227,8 @@ public final class TestCluster {
   /** Adds a manual failover request with a target and overrides. */
   public TestCluster orderedFor(@Nullable String target, String... lifts) {
     NodeId id = target == null ? null : node(target).id();
-    failoverRequest = new ManualFailoverRequest(Actor.person("ops"), "because I say so", id, Set.of(lifts));
+    failoverRequest =
+        new ManualFailoverRequest(Actor.person("ops"), "because I say so", id, Set.of(lifts));
     decisionContext = decisionContext.withRequest(failoverRequest);
     return this;
   }
@@ -714,7 +715,8 @@ public final class TestCluster {
         "db",
         new Lsn(1000),
         1,
-        new SynchronousCommitConfig(synchronous, synchronousCommit, receivers, receiverNames, exempt),
+        new SynchronousCommitConfig(
+            synchronous, synchronousCommit, receivers, receiverNames, exempt),
         mayLive,
         failoverRequest);
   }

@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.core.api.IncidentPhase;
 
 /** Events as others fire them. Ids grow from one call to the next, as UUIDv7 do. */
 public final class TestEvents {

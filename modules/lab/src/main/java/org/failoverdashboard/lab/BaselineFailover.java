@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.writers.WriterSession;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.common.time.Time;
 import org.postgresql.PGConnection;
 
 /**

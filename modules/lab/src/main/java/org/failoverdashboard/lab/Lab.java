@@ -3,8 +3,8 @@ package org.failoverdashboard.lab;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.lab.writers.LabWriter;
 
 /** Holds the clusters and write clients of one lab process. */
 public final class Lab implements AutoCloseable {

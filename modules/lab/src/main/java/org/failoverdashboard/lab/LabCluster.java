@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.DiskSpace;
 import org.failoverdashboard.embedded.EmbeddedServerException;
@@ -24,8 +26,6 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.LabSpec.NodeSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * A cluster of real PostgreSQL servers that stream to each other, through fault proxies unless its

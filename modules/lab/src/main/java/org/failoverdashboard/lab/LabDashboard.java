@@ -9,14 +9,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.control.LabControlFile;
 import org.failoverdashboard.lab.control.LabControlServer;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,9 +6,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.network.FaultProxy;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

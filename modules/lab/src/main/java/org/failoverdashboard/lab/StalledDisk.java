@@ -4,10 +4,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.Signal;
 
 /**
  * Simulates a stalled WAL disk: commits hang while reads succeed.

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.LibertyServer;
 
 /**
  * The context of a command: installation directory, settings, clock and console.
@@ -33,14 +33,16 @@ public record CommandContext(
     Time time = new SystemTime();
     Path repository =
         Path.of(System.getProperty("failover.repository", ".")).toAbsolutePath().normalize();
-    Map<String, String> variables = SettingsLoader.of(repository, System.getenv(), arguments, anybodys);
+    Map<String, String> variables =
+        SettingsLoader.of(repository, System.getenv(), arguments, anybodys);
     return new CommandContext(repository, variables, time, new CliConsole(System.out, time));
   }
 
   /** Rejects invalid settings and warns about ignored ones. */
   void check() {
     SettingsLoader.check(variables);
-    SettingsLoader.ignoredSettingWarnings(variables).forEach(each -> console.print("WARNING: " + each));
+    SettingsLoader.ignoredSettingWarnings(variables)
+        .forEach(each -> console.print("WARNING: " + each));
   }
 
   /** Warns about unusable listen addresses. Monitoring runs regardless. */
@@ -96,7 +98,9 @@ public record CommandContext(
     all.values().removeIf(String::isBlank);
     all.putIfAbsent("FAILOVER_CONF", repository.resolve("conf").toString());
     // Repeats the warnings in the server log.
-    all.put("FAILOVER_UNREAD_SETTINGS", String.join("\n", SettingsLoader.ignoredSettingWarnings(variables)));
+    all.put(
+        "FAILOVER_UNREAD_SETTINGS",
+        String.join("\n", SettingsLoader.ignoredSettingWarnings(variables)));
     return all;
   }
 

@@ -28,7 +28,8 @@ public final class Main {
   }
 
   /** Runs a command and exits the JVM. A failure prints a message and exits with status 1. */
-  public static void runAndExit(BiConsumer<List<String>, CommandContext> command, String... arguments) {
+  public static void runAndExit(
+      BiConsumer<List<String>, CommandContext> command, String... arguments) {
     FLYWAY_LOG.setLevel(Level.WARNING);
     boolean anybodys = arguments.length > 0 && UNPRIVILEGED_COMMANDS.contains(arguments[0]);
     try {

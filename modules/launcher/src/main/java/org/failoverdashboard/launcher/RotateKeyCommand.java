@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.failoverdashboard.embedded.ControlDatabaseHandle;
-import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
 
@@ -93,9 +93,12 @@ final class RotateKeyCommand {
       CliArguments parsed, CommandContext commandContext, String key, String previous) {
     Path data = StartCommand.dataDirectory(parsed, commandContext);
     try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+        ControlDatabaseHandle.open(
+            StartCommand.settings(data, commandContext), commandContext.time())) {
       boolean leaving = parsed.isOn(LEAVE_UNREADABLE, false);
-      printResult(SecretTools.reencrypt(control.dataSource(), key, previous, leaving), commandContext.console());
+      printResult(
+          SecretTools.reencrypt(control.dataSource(), key, previous, leaving),
+          commandContext.console());
     } catch (MissingSecretException e) {
       throw new LauncherException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {

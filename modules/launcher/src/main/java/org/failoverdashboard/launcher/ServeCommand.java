@@ -45,7 +45,8 @@ final class ServeCommand {
     StateDirectory.lock(
         data,
         "Failover Dashboard",
-        () -> LibertyServer.checkPorts(given, commandContext.httpPort(), commandContext.httpsPort()));
+        () ->
+            LibertyServer.checkPorts(given, commandContext.httpPort(), commandContext.httpsPort()));
     commandContext.warnOfAddresses();
     Map<String, String> variables = new HashMap<>();
     variables.put("FAILOVER_OBSERVER", Platform.hostName());

@@ -21,8 +21,8 @@ import javax.xml.XMLConstants;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
-import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.common.text.NameSuggestions;
+import org.failoverdashboard.embedded.LibertyServer;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -68,7 +68,9 @@ final class SettingsLoader {
   private static final SettingType SECRET = new SettingType("text", true, _ -> true);
   private static final SettingType KEY =
       new SettingType(
-          "32 bytes in Base64 (generate one with: openssl rand -base64 32)", true, SettingsLoader::isKey);
+          "32 bytes in Base64 (generate one with: openssl rand -base64 32)",
+          true,
+          SettingsLoader::isKey);
   private static final SettingType PORT = number("a port", 1, 65_535);
   private static final SettingType PORT_OR_NONE = number("a port", 0, 65_535);
   private static final SettingType COUNT = number("a whole number", 0, Integer.MAX_VALUE);
@@ -124,14 +126,16 @@ final class SettingsLoader {
     register(DURATION, "REJOIN_LIMIT");
     register(IDLE, "SESSION_IDLE");
     register(PASSWORD_LIFE, "GIVEN_PASSWORD_LIFE");
-    register(READABLE, "DB_CA_FILE REDIS_CA_FILE NODES_CA_FILE HTTPS_CERTIFICATE_FILE HTTPS_KEY_FILE");
+    register(
+        READABLE, "DB_CA_FILE REDIS_CA_FILE NODES_CA_FILE HTTPS_CERTIFICATE_FILE HTTPS_KEY_FILE");
     register(READABLE, "ALERTS_CA_FILE");
     // The web application validates these, and runs without the provider if they are
     // invalid.
     register(TEXT, "OIDC_ISSUER OIDC_CLIENT_ID OIDC_ROLES OIDC_GROUPS_CLAIM OIDC_NAME_CLAIM");
     register(TEXT, "OIDC_LABEL OIDC_SCOPES OIDC_SESSION OIDC_CA_FILE");
     register(TEXT, "LDAP_URL LDAP_STARTTLS LDAP_BIND_DN LDAP_PEOPLE LDAP_FILTER LDAP_ID_ATTRIBUTE");
-    register(TEXT, "LDAP_GROUPS_ATTRIBUTE LDAP_GROUPS LDAP_ROLES LDAP_LABEL LDAP_SESSION LDAP_CA_FILE");
+    register(
+        TEXT, "LDAP_GROUPS_ATTRIBUTE LDAP_GROUPS LDAP_ROLES LDAP_LABEL LDAP_SESSION LDAP_CA_FILE");
     register(SECRET, "OIDC_CLIENT_SECRET LDAP_BIND_PASSWORD");
     // Read by rejoin.sh.
     register(TEXT, "REJOIN_CONF");
@@ -226,12 +230,13 @@ final class SettingsLoader {
         variables.entrySet().stream()
             .filter(each -> each.getKey().startsWith(OWN) && !each.getValue().isBlank())
             .filter(each -> !isKnown(each.getKey()) && !SERVICE.matcher(each.toString()).matches())
-            .map(
-                each -> "Unknown setting " + each.getKey() + " is ignored." + suggestion(each.getKey()));
+            .map(each ->
+                "Unknown setting " + each.getKey() + " is ignored." + suggestion(each.getKey()));
     return Stream.concat(unknown, halves).sorted().toList();
   }
 
-  private static Optional<String> incompletePair(Map<String, String> variables, String given, String other) {
+  private static Optional<String> incompletePair(
+      Map<String, String> variables, String given, String other) {
     return variables.getOrDefault(given, "").isBlank()
             || !variables.getOrDefault(other, "").isBlank()
         ? Optional.empty()

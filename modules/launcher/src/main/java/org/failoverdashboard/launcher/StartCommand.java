@@ -12,18 +12,18 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.embedded.ControlDatabaseHandle;
-import org.failoverdashboard.embedded.OutdatedControlDatabase;
-import org.failoverdashboard.embedded.EmbeddedServerException;
-import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.launcher.backup.ControlDatabaseUpgrade;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.EmbeddedServerException;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.OutdatedControlDatabase;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.launcher.backup.ControlDatabaseUpgrade;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -40,21 +40,25 @@ public final class StartCommand {
   private StartCommand() {}
 
   static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("data", RotateKeyCommand.LEAVE_UNREADABLE));
+    CliArguments parsed =
+        CliArguments.parse(arguments, Set.of("data", RotateKeyCommand.LEAVE_UNREADABLE));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException("Usage: ./failover start [--data DIR] [--leave-unreadable on]");
     }
     commandContext.check();
     Path data = dataDirectory(parsed, commandContext);
     DashboardServerSettings settings = settings(data, commandContext);
-    StateDirectory.lock(data, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
+    StateDirectory.lock(
+        data, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
     commandContext.warnOfAddresses();
     ControlDatabaseUpgrade.run(settings, commandContext, BinaryCache.of(ProcessUser.detect()));
     DashboardServer dashboardServer = DashboardServer.start(settings, commandContext.time());
     ShutdownHook.register("stop-program", dashboardServer::close);
-    checkControlDatabase(settings, commandContext, parsed.isOn(RotateKeyCommand.LEAVE_UNREADABLE, false));
+    checkControlDatabase(
+        settings, commandContext, parsed.isOn(RotateKeyCommand.LEAVE_UNREADABLE, false));
     CliConsole console = commandContext.console();
-    boolean ready = console.stepWithResult("Starting Failover Dashboard", dashboardServer::awaitUsable);
+    boolean ready =
+        console.stepWithResult("Starting Failover Dashboard", dashboardServer::awaitUsable);
     if (ready) {
       OutdatedControlDatabase.confirmUpgrade(settings);
     } else if (LibertyServer.nonLocalAddressWarning("http", settings.environment()).isEmpty()) {
@@ -107,7 +111,8 @@ public final class StartCommand {
   private static void checkControlDatabase(
       DashboardServerSettings settings, CommandContext commandContext, boolean leaving) {
     Map<String, String> told = settings.environment();
-    try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, commandContext.time())) {
+    try (ControlDatabaseHandle control =
+        ControlDatabaseHandle.open(settings, commandContext.time())) {
       rejectNewerSchema(
           control.dataSource(), told.getOrDefault(HOST, settings.directory().toString()));
       // Skipped for a generated key: after a restore without the old key, users re-enter the

@@ -31,10 +31,12 @@ final class VerifyHistoryCommand {
     if (!parsed.words().isEmpty()) {
       throw new LauncherException("Usage: ./failover verify-history [--data DIR] [--ends ENDS]");
     }
-    HashChainCheckpoint known = parsed.options().containsKey("ends") ? ends(parsed.option("ends", "")) : null;
+    HashChainCheckpoint known =
+        parsed.options().containsKey("ends") ? ends(parsed.option("ends", "")) : null;
     Path data = StartCommand.dataDirectory(parsed, commandContext);
     try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+        ControlDatabaseHandle.open(
+            StartCommand.settings(data, commandContext), commandContext.time())) {
       verify(control, known, commandContext);
     }
   }
@@ -49,7 +51,9 @@ final class VerifyHistoryCommand {
   }
 
   private static void verify(
-      ControlDatabaseHandle control, @Nullable HashChainCheckpoint known, CommandContext commandContext) {
+      ControlDatabaseHandle control,
+      @Nullable HashChainCheckpoint known,
+      CommandContext commandContext) {
     CliConsole console = commandContext.console();
     HashChainReport now = walk(control, null);
     console.print(
@@ -144,7 +148,8 @@ final class VerifyHistoryCommand {
   }
 
   /** Retries on a difference, because a failover records its event just after its change. */
-  private static InventoryVerification proof(ControlDatabaseHandle control, CommandContext commandContext) {
+  private static InventoryVerification proof(
+      ControlDatabaseHandle control, CommandContext commandContext) {
     try {
       InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
       for (int again = 0; again < RETRIES && !proof.consistent(); again++) {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 final class CliErrorFormatterTest {
   @Test
   void printsUserFacingMessage() {
-    assertThat(CliErrorFormatter.of(new LauncherException("End it first."))).isEqualTo("End it first.");
+    assertThat(CliErrorFormatter.of(new LauncherException("End it first.")))
+        .isEqualTo("End it first.");
   }
 
   @Test

@@ -197,7 +197,10 @@ final class SettingsLoaderTest {
     assertThatCode(() -> SettingsLoader.check(half)).doesNotThrowAnyException();
     assertThat(SettingsLoader.ignoredSettingWarnings(half))
         .containsExactly(given + " is ignored because " + other + " is not set.");
-    assertThat(SettingsLoader.ignoredSettingWarnings(Map.of(given, home.toString(), other, home.toString()))).isEmpty();
+    assertThat(
+            SettingsLoader.ignoredSettingWarnings(
+                Map.of(given, home.toString(), other, home.toString())))
+        .isEmpty();
   }
 
   @Test
@@ -285,6 +288,7 @@ final class SettingsLoaderTest {
             .map(name -> name.replace("`", "") + "=")
             .reduce("", (before, line) -> before + "\n" + line);
 
-    assertThat(SettingsLoader.ignoredSettingWarnings(configured(all.replace("=", "=1"), Map.of()))).isEmpty();
+    assertThat(SettingsLoader.ignoredSettingWarnings(configured(all.replace("=", "=1"), Map.of())))
+        .isEmpty();
   }
 }

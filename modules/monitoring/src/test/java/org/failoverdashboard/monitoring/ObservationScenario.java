@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -18,7 +19,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,8 @@ public final class ObservationScenario {
 
   /** A cluster of which every node was seen healthy at 0 ms. */
   public static ObservationScenario healthy(String... names) {
-    ObservationScenario observationScenario = of(names).answers(names[0], ServerStates.primary("0/1000"));
+    ObservationScenario observationScenario =
+        of(names).answers(names[0], ServerStates.primary("0/1000"));
     for (String standby : Arrays.asList(names).subList(1, names.length)) {
       observationScenario.answers(standby, ServerStates.standbyOf(names[0], "0/1000"));
     }

@@ -3,12 +3,12 @@ package org.failoverdashboard.monitoring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** Creates server states for tests, with a round trip of zero. */

@@ -13,7 +13,8 @@ import org.failoverdashboard.access.api.Role;
  * @param self whether it concerns only the caller's account, which is allowed even with a temporary
  *     password
  */
-public record AccessRule(EntryPointType way, String name, Set<Role> may, RoleScope reach, boolean self) {
+public record AccessRule(
+    EntryPointType way, String name, Set<Role> may, RoleScope reach, boolean self) {
   /** The type of entry point. */
   public enum EntryPointType {
     REST,

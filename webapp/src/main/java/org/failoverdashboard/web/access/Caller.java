@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
@@ -77,7 +77,9 @@ public class Caller {
   }
 
   private VisibleClusters by(Set<Role> roles) {
-    return identity().map(who -> who.clustersWithAnyRole(roles)).orElseGet(() -> VisibleClusters.only(Set.of()));
+    return identity()
+        .map(who -> who.clustersWithAnyRole(roles))
+        .orElseGet(() -> VisibleClusters.only(Set.of()));
   }
 
   public String getName() {
@@ -94,7 +96,8 @@ public class Caller {
   /** Returns whether the caller may open the page. */
   public boolean opens(String page) {
     Optional<AccessRule> operation = PermissionTable.page(page);
-    return may(operation, operation.flatMap(row -> PermissionTable.cluster(row, page)).orElse(null));
+    return may(
+        operation, operation.flatMap(row -> PermissionTable.cluster(row, page)).orElse(null));
   }
 
   /** Returns whether the caller may run the form action on the current page's cluster. */

@@ -33,7 +33,8 @@ public class PasswordChangeService {
               "old_password", "has expired; ask an administrator for a new one");
       case AuthenticationResult.Unauthenticated _ ->
           throw new InvalidInputException("old_password", "is not your password");
-      case AuthenticationResult.Throttled throttled -> throw new TooManyAttemptsException(throttled.seconds());
+      case AuthenticationResult.Throttled throttled ->
+          throw new TooManyAttemptsException(throttled.seconds());
     }
   }
 }

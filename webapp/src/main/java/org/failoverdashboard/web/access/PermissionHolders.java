@@ -15,20 +15,20 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyService;
-import org.failoverdashboard.access.api.RoleGrant;
-import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.UserService;
-import org.failoverdashboard.access.api.User;
-import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.GroupRoleMapping;
 import org.failoverdashboard.access.api.GroupRoleMapping.BadRoleMapException;
-import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.common.text.NameSuggestions;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the users, API keys and identity provider groups that hold a permission. */
@@ -66,7 +66,8 @@ public class PermissionHolders implements SwitchoverPermission {
    */
   public record Holder(String kind, String name, List<String> grants) {
     boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
-      List<RoleGrant> held = grants.stream().flatMap(each -> RoleGrant.parse(each).stream()).toList();
+      List<RoleGrant> held =
+          grants.stream().flatMap(each -> RoleGrant.parse(each).stream()).toList();
       return Identity.person(name, held, false, 0).holdsAny(roles, cluster);
     }
   }
@@ -124,7 +125,8 @@ public class PermissionHolders implements SwitchoverPermission {
   }
 
   private Stream<Holder> groupsOf(String variable) {
-    return config.getOptionalValue(variable, String.class).stream().flatMap(PermissionHolders::groups);
+    return config.getOptionalValue(variable, String.class).stream()
+        .flatMap(PermissionHolders::groups);
   }
 
   void logUnknownClusters(@Observes @Priority(AFTER_THE_INVENTORY) ControlDatabaseReady ready) {
@@ -138,7 +140,8 @@ public class PermissionHolders implements SwitchoverPermission {
             groupsOf(variable)
                 .filter(group -> !unknownClusterWarning(group.grants()).isEmpty())
                 .map(group ->
-                    "%s, group %s: %s".formatted(variable, group.name(), unknownClusterWarning(group.grants()))))
+                    "%s, group %s: %s"
+                        .formatted(variable, group.name(), unknownClusterWarning(group.grants()))))
         .toList();
   }
 
@@ -147,7 +150,9 @@ public class PermissionHolders implements SwitchoverPermission {
       return GroupRoleMapping.parse(written).byGroup().entrySet().stream()
           .map(group ->
               new Holder(
-                  "group", group.getKey(), group.getValue().stream().map(RoleGrant::format).toList()))
+                  "group",
+                  group.getKey(),
+                  group.getValue().stream().map(RoleGrant::format).toList()))
           .sorted(Comparator.comparing(Holder::name));
     } catch (BadRoleMapException toldAtTheStart) {
       return Stream.of();
@@ -160,7 +165,8 @@ public class PermissionHolders implements SwitchoverPermission {
         BY_POWER.stream()
             .filter(each -> operation.filter(row -> row.may().contains(each)).isPresent())
             .findFirst()
-            .map(each -> "for the role " + new RoleGrant(each, ofCluster(operation, cluster)).format())
+            .map(each ->
+                "for the role " + new RoleGrant(each, ofCluster(operation, cluster)).format())
             .orElse("");
     return "Ask %s %s".formatted(administratorNames(), role).strip() + ".";
   }
@@ -173,8 +179,7 @@ public class PermissionHolders implements SwitchoverPermission {
         userService.all().stream()
             .filter(user -> !user.disabled())
             .filter(user ->
-                new Holder("person", user.name(), user.grants())
-                    .holdsAny(Set.of(Role.ADMIN), null))
+                new Holder("person", user.name(), user.grants()).holdsAny(Set.of(Role.ADMIN), null))
             .sorted(Comparator.comparing(User::configured))
             .map(User::name)
             .limit(MOST_NAMED)
@@ -213,7 +218,9 @@ public class PermissionHolders implements SwitchoverPermission {
     return sentences.stream().distinct().collect(Collectors.joining(" "));
   }
 
-  /** Returns the result of {@link #unknownClusterWarning} as a header value, or null if it is empty. */
+  /**
+   * Returns the result of {@link #unknownClusterWarning} as a header value, or null if it is empty.
+   */
   @Nullable String warning(@Nullable List<@Nullable String> grants) {
     String sentences = unknownClusterWarning(grants);
     return sentences.isEmpty() ? null : sentences;

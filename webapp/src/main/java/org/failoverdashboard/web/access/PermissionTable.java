@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.web.access.AccessRule.RoleScope;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
+import org.failoverdashboard.web.access.AccessRule.RoleScope;
 
 /**
  * The permission table: the roles that may use each REST operation, page, form action and
@@ -342,7 +342,9 @@ public final class PermissionTable {
     if (ofCluster) {
       return RoleScope.CLUSTER;
     }
-    return entryPointType == WEBSOCKET || PARTS.contains(name) ? RoleScope.PART : RoleScope.INSTALLATION;
+    return entryPointType == WEBSOCKET || PARTS.contains(name)
+        ? RoleScope.PART
+        : RoleScope.INSTALLATION;
   }
 
   public static List<AccessRule> all() {
@@ -405,6 +407,8 @@ public final class PermissionTable {
   }
 
   private static Optional<AccessRule> named(EntryPointType entryPointType, String name) {
-    return ALL.stream().filter(row -> row.way() == entryPointType && row.name().equals(name)).findFirst();
+    return ALL.stream()
+        .filter(row -> row.way() == entryPointType && row.name().equals(name))
+        .findFirst();
   }
 }

@@ -13,12 +13,12 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.web.access.Authorizer.AccessDecision;
-import org.failoverdashboard.web.security.RequestIdentity;
 import org.failoverdashboard.web.security.ConcurrencyLimiter;
+import org.failoverdashboard.web.security.RequestIdentity;
 
 /**
  * Tracks and authorizes open WebSockets. A connection outlives its handshake, so permissions are

@@ -17,11 +17,11 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.OperationService;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Authorizer;
+import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +139,8 @@ public class ApprovalsResource {
             .orElseThrow(() -> new NotFoundException("There is no operation " + id + "."));
     if (!caller.operableClusters().sees(cluster)) {
       String asked = what + " an operation on " + cluster;
-      authorizer.recordDenial(caller.actor(), asked, cluster, identity().name() + " may not " + asked);
+      authorizer.recordDenial(
+          caller.actor(), asked, cluster, identity().name() + " may not " + asked);
       throw new ForbiddenException("Your roles do not allow this on " + cluster + ".");
     }
     return operation;

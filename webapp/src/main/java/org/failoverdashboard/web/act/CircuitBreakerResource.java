@@ -12,8 +12,8 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.failover.api.CircuitBreakerState;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.CircuitBreakerState;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

@@ -19,14 +19,14 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.failover.api.Operation.Kind;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.live.status.SimulationItem;
 import org.jspecify.annotations.Nullable;
 
@@ -173,7 +173,8 @@ public class ClusterOperationsResource {
     }
   }
 
-  private Response order(String name, Kind kind, @Nullable String key, @Nullable OperationForm form) {
+  private Response order(
+      String name, Kind kind, @Nullable String key, @Nullable OperationForm form) {
     OperationService.Request request = OperationRequestParser.of(name, kind, form);
     requireTarget(name, request.target());
     Actor by = caller.actor();

@@ -1,12 +1,12 @@
 package org.failoverdashboard.web.act;
 
 import java.util.List;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.OperationBlocker;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.OperationBlocker;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 

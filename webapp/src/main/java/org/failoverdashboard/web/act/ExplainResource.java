@@ -20,8 +20,8 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.FailoverPrediction;
-import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.failover.api.RegionLoss;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -135,7 +135,8 @@ public class ExplainResource {
     return new RegionExplanation(
         code,
         predictionService.regionLost(code).stream()
-            .filter(failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
+            .filter(
+                failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
             .map(failoverPrediction -> item(failoverPrediction, known))
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
@@ -190,6 +191,7 @@ public class ExplainResource {
   static ExplanationItem item(FailoverPrediction failoverPrediction, List<Incident> known) {
     String cluster = failoverPrediction.cluster().name();
     List<Incident> alike = known.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
-    return ExplanationItem.of(failoverPrediction, OutageEstimate.of(cluster, failoverPrediction.failsOver(), alike));
+    return ExplanationItem.of(
+        failoverPrediction, OutageEstimate.of(cluster, failoverPrediction.failsOver(), alike));
   }
 }

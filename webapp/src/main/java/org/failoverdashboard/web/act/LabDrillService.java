@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.RegionLoss;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
-import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -45,7 +45,10 @@ public class LabDrillService {
   protected LabDrillService() {}
 
   @Inject
-  public LabDrillService(Inventory inventory, FaultSimulationService simulationService, PredictionService predictionService) {
+  public LabDrillService(
+      Inventory inventory,
+      FaultSimulationService simulationService,
+      PredictionService predictionService) {
     this.inventory = inventory;
     this.simulationService = simulationService;
     this.predictionService = predictionService;
@@ -171,7 +174,8 @@ public class LabDrillService {
   }
 
   private Optional<String> whyNoFailover(Cluster of) {
-    Decision foreseen = predictionService.primaryLost(of.id()).map(FailoverPrediction::decision).orElse(null);
+    Decision foreseen =
+        predictionService.primaryLost(of.id()).map(FailoverPrediction::decision).orElse(null);
     return foreseen != null && foreseen.outcome() == DecisionOutcome.FAIL_OVER
         ? Optional.empty()
         : Optional.of(

@@ -2,9 +2,9 @@ package org.failoverdashboard.web.act;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and converts the body and headers of an operation request. */
@@ -16,7 +16,8 @@ final class OperationRequestParser {
   /**
    * @throws InvalidInputException if the body is missing, an override is null, or a fault is given
    */
-  static OperationService.Request of(String cluster, Operation.Kind kind, @Nullable OperationForm form) {
+  static OperationService.Request of(
+      String cluster, Operation.Kind kind, @Nullable OperationForm form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }
@@ -24,7 +25,8 @@ final class OperationRequestParser {
       throw new InvalidInputException(
           "fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
-    return new OperationService.Request(cluster, kind, form.target(), overrides(form), form.reason());
+    return new OperationService.Request(
+        cluster, kind, form.target(), overrides(form), form.reason());
   }
 
   private static List<String> overrides(OperationForm form) {

@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.api.moves.RegionFailureDetector;
 import org.failoverdashboard.history.api.moves.RegionFailureDetector.Loss;
 import org.failoverdashboard.history.api.moves.RegionMoveReport;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up region evacuations, failbacks and failures. */
@@ -38,7 +38,8 @@ public class RegionMoveFinder {
   protected RegionMoveFinder() {}
 
   @Inject
-  public RegionMoveFinder(RegionMoveService moving, IncidentService incidentService, Inventory inventory, Time time) {
+  public RegionMoveFinder(
+      RegionMoveService moving, IncidentService incidentService, Inventory inventory, Time time) {
     this.moving = moving;
     this.incidentService = incidentService;
     this.inventory = inventory;
@@ -53,7 +54,8 @@ public class RegionMoveFinder {
   List<RegionMove> newest(@Nullable String kind) {
     return switch (kind) {
       case null -> moving.moves();
-      case "LOSS" -> losses(incidentService.recent(EventLog.MAX_PAGE)).stream().map(Loss::move).toList();
+      case "LOSS" ->
+          losses(incidentService.recent(EventLog.MAX_PAGE)).stream().map(Loss::move).toList();
       case "EVACUATE", "RETURN" ->
           moving.moves().stream().filter(move -> move.kind() == Kind.valueOf(kind)).toList();
       default ->
@@ -100,6 +102,7 @@ public class RegionMoveFinder {
   }
 
   private List<Loss> losses(List<Incident> among) {
-    return new RegionFailureDetector(inventory.regions(), inventory.clusters()).detect(among, time.now());
+    return new RegionFailureDetector(inventory.regions(), inventory.clusters())
+        .detect(among, time.now());
   }
 }

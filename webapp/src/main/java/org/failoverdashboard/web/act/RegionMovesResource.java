@@ -22,14 +22,14 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.RegionMove;
-import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.history.api.moves.RegionMoveReport;
-import org.failoverdashboard.history.api.moves.RegionMovePreview;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.web.access.PrincipalChain;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.api.moves.RegionMovePreview;
+import org.failoverdashboard.history.api.moves.RegionMoveReport;
 import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
@@ -160,10 +160,13 @@ public class RegionMovesResource {
         new RegionMoveService.Request(
             kind, code, Boolean.TRUE.equals(form.failureDomain()), form.reason(), drill);
     if (Boolean.TRUE.equals(form.dryRun())) {
-      return Response.ok(RegionMovePreview.of(moving.preview(request), incidentService.recent(INCIDENTS)))
+      return Response.ok(
+              RegionMovePreview.of(moving.preview(request), incidentService.recent(INCIDENTS)))
           .build();
     }
-    UUID id = moving.begin(request, caller.actor(), principalChain.names(), OperationRequestParser.key(key));
+    UUID id =
+        moving.begin(
+            request, caller.actor(), principalChain.names(), OperationRequestParser.key(key));
     URI where = uri.getBaseUriBuilder().path("moves").path(id.toString()).build();
     return Response.accepted(item(id)).location(where).build();
   }
@@ -244,7 +247,9 @@ public class RegionMovesResource {
   }
 
   private RegionMoveReport item(UUID id) {
-    return regionMoveFinder.find(id).orElseThrow(() -> new NotFoundException("There is no move " + id + "."));
+    return regionMoveFinder
+        .find(id)
+        .orElseThrow(() -> new NotFoundException("There is no move " + id + "."));
   }
 
   private static UUID uuid(String id) {

@@ -21,13 +21,13 @@ import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.rest.TimestampParser;
+import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for scheduled switchovers. */
@@ -73,7 +73,9 @@ public class ScheduledSwitchoversResource {
       description = "The scheduled switchovers of clusters you can view")
   public Page appointments() {
     return new Page(
-        switchoverScheduler.all().stream().filter(one -> caller.visible().sees(one.cluster())).toList());
+        switchoverScheduler.all().stream()
+            .filter(one -> caller.visible().sees(one.cluster()))
+            .toList());
   }
 
   @POST
@@ -97,7 +99,9 @@ public class ScheduledSwitchoversResource {
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             name, form.target(), at(form.at()), window(form.windowMinutes()), form.reason());
-    UUID id = switchoverScheduler.schedule(request, caller.actor(), principalChain.names(), OperationRequestParser.key(key));
+    UUID id =
+        switchoverScheduler.schedule(
+            request, caller.actor(), principalChain.names(), OperationRequestParser.key(key));
     return Response.created(
             uri.getBaseUriBuilder()
                 .path("clusters/{name}/appointments/{id}")
@@ -123,7 +127,8 @@ public class ScheduledSwitchoversResource {
   @Path("clusters/{name}/appointments/{id}")
   @Operation(summary = "Get a scheduled switchover")
   @APIResponse(responseCode = "200", description = "Its current state")
-  public ScheduledSwitchover appointment(@PathParam("name") String name, @PathParam("id") String id) {
+  public ScheduledSwitchover appointment(
+      @PathParam("name") String name, @PathParam("id") String id) {
     return appointment(name, PathIds.uuid("id", "an appointment's", id));
   }
 

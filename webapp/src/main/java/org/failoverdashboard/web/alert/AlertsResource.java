@@ -22,13 +22,13 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertService;
-import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.api.AlertSilence;
-import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.web.access.Authorizer;
+import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.act.ReasonForm;
-import org.failoverdashboard.web.rest.TimestampParser;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 
 /** REST endpoints to list and acknowledge alerts. */
@@ -100,7 +100,8 @@ public class AlertsResource {
                     "There is no open alert " + id + ". It may have been resolved."));
     if (!sees(caller.operableClusters(), alert)) {
       String asked = "acknowledge " + alert.key();
-      authorizer.recordDenial(caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);
+      authorizer.recordDenial(
+          caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);
       throw new ForbiddenException("Your roles do not allow this on " + alert.subject() + ".");
     }
     return alertService.acknowledge(wanted, caller.actor(), ReasonForm.given(form));
@@ -111,6 +112,8 @@ public class AlertsResource {
   }
 
   private static boolean sees(VisibleClusters visibleClusters, Alert alert) {
-    return alert.cluster() == null ? visibleClusters.everything() : visibleClusters.sees(alert.cluster());
+    return alert.cluster() == null
+        ? visibleClusters.everything()
+        : visibleClusters.sees(alert.cluster());
   }
 }

@@ -70,9 +70,11 @@ public class ClustersResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @QueryParam("check") @DefaultValue("true") boolean check, ClusterForm form) {
-    requestHandler.write(new InventoryEdit.CreateCluster(InventoryRequestHandler.required(form)), check);
+    requestHandler.write(
+        new InventoryEdit.CreateCluster(InventoryRequestHandler.required(form)), check);
     String name = String.valueOf(form.name());
-    return EntityTags.created(uri.getAbsolutePathBuilder().path(name).build(), requestHandler.cluster(name));
+    return EntityTags.created(
+        uri.getAbsolutePathBuilder().path(name).build(), requestHandler.cluster(name));
   }
 
   @GET
@@ -97,7 +99,9 @@ public class ClustersResource {
       @QueryParam("check") @DefaultValue("true") boolean check,
       ClusterForm form) {
     long seen = EntityTags.parseIfMatch(ifMatch);
-    requestHandler.write(new InventoryEdit.ReplaceCluster(name, seen, InventoryRequestHandler.required(form)), check);
+    requestHandler.write(
+        new InventoryEdit.ReplaceCluster(name, seen, InventoryRequestHandler.required(form)),
+        check);
     return EntityTags.ok(requestHandler.cluster(name));
   }
 

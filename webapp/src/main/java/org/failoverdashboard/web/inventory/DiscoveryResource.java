@@ -15,9 +15,9 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
@@ -85,7 +85,8 @@ public class DiscoveryResource {
   }
 
   private static ClusterForm withoutPasswords(ClusterForm cluster) {
-    List<NodeForm> nodes = InventoryRequestHandler.nodes(cluster).stream().map(NodeForm::withoutPassword).toList();
+    List<NodeForm> nodes =
+        InventoryRequestHandler.nodes(cluster).stream().map(NodeForm::withoutPassword).toList();
     return new ClusterForm(
         cluster.name(), cluster.policy(), cluster.paused(), cluster.tags(), nodes);
   }

@@ -6,9 +6,9 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.problem.VersionRequiredException;
 import org.jspecify.annotations.Nullable;
 

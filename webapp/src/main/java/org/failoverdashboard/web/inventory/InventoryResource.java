@@ -112,10 +112,12 @@ public class InventoryResource {
       @QueryParam("check") @DefaultValue("false") boolean check,
       CsvServerList table) {
     InventoryForm form = InventoryRequestHandler.required(table).mergeInto(editor.export());
-    return table.withLineNumbers(() -> taken(ConfigurationDocument.of(form, null), prune, new Options(dryRun, check)));
+    return table.withLineNumbers(
+        () -> taken(ConfigurationDocument.of(form, null), prune, new Options(dryRun, check)));
   }
 
   private Imported taken(ConfigurationDocument form, boolean prune, Options options) {
-    return new Imported(options.dryRun(), requestHandler.now(form.toEdit(prune, channelService), options));
+    return new Imported(
+        options.dryRun(), requestHandler.now(form.toEdit(prune, channelService), options));
   }
 }

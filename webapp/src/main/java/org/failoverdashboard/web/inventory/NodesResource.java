@@ -44,7 +44,8 @@ public class NodesResource {
   @APIResponse(responseCode = "200", description = "A page of nodes")
   public Page<NodeForm> nodes(@PathParam("cluster") String cluster, @BeanParam PageQuery page) {
     return page.byName(
-        InventoryRequestHandler.nodes(requestHandler.cluster(cluster).form()), node -> String.valueOf(node.name()));
+        InventoryRequestHandler.nodes(requestHandler.cluster(cluster).form()),
+        node -> String.valueOf(node.name()));
   }
 
   @POST
@@ -60,7 +61,8 @@ public class NodesResource {
       @PathParam("cluster") String cluster,
       @QueryParam("check") @DefaultValue("true") boolean check,
       NodeForm form) {
-    requestHandler.write(new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.required(form)), check);
+    requestHandler.write(
+        new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.required(form)), check);
     String name = String.valueOf(form.name());
     return EntityTags.created(
         uri.getAbsolutePathBuilder().path(name).build(), requestHandler.node(cluster, name));
@@ -89,7 +91,9 @@ public class NodesResource {
       @QueryParam("check") @DefaultValue("true") boolean check,
       NodeForm form) {
     long seen = EntityTags.parseIfMatch(ifMatch);
-    requestHandler.write(new InventoryEdit.ReplaceNode(cluster, node, seen, InventoryRequestHandler.required(form)), check);
+    requestHandler.write(
+        new InventoryEdit.ReplaceNode(cluster, node, seen, InventoryRequestHandler.required(form)),
+        check);
     return EntityTags.ok(requestHandler.node(cluster, node));
   }
 
@@ -103,6 +107,7 @@ public class NodesResource {
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    requestHandler.write(new InventoryEdit.DeleteNode(cluster, node, EntityTags.parseIfMatch(ifMatch)));
+    requestHandler.write(
+        new InventoryEdit.DeleteNode(cluster, node, EntityTags.parseIfMatch(ifMatch)));
   }
 }

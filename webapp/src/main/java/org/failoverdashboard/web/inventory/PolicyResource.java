@@ -49,12 +49,14 @@ public class PolicyResource {
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       PolicyForm form) {
     requestHandler.write(
-        new InventoryEdit.ReplacePolicy(cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
+        new InventoryEdit.ReplacePolicy(
+            cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
     return answer(requestHandler.cluster(cluster));
   }
 
   private static Response answer(VersionedForm<ClusterForm> cluster) {
     PolicyForm policy = cluster.form().policy();
-    return EntityTags.ok(new VersionedForm<>(policy == null ? PolicyForm.EMPTY : policy, cluster.version()));
+    return EntityTags.ok(
+        new VersionedForm<>(policy == null ? PolicyForm.EMPTY : policy, cluster.version()));
   }
 }

@@ -64,7 +64,8 @@ public class RegionsResource {
   public Response create(RegionForm form) {
     requestHandler.write(new InventoryEdit.CreateRegion(InventoryRequestHandler.required(form)));
     String code = String.valueOf(form.code());
-    return EntityTags.created(uri.getAbsolutePathBuilder().path(code).build(), requestHandler.region(code));
+    return EntityTags.created(
+        uri.getAbsolutePathBuilder().path(code).build(), requestHandler.region(code));
   }
 
   @GET
@@ -87,7 +88,8 @@ public class RegionsResource {
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       RegionForm form) {
     requestHandler.write(
-        new InventoryEdit.ReplaceRegion(code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
+        new InventoryEdit.ReplaceRegion(
+            code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
     return EntityTags.ok(requestHandler.region(code));
   }
 

@@ -8,9 +8,9 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.ext.Provider;
 
 /**
- * Makes JAX-RS use the mapper from {@link JsonMapperProducer} instead of JSON-B. Liberty creates it before CDI is
- * ready, so it cannot use constructor injection. The priority places it before Jackson's own
- * provider.
+ * Makes JAX-RS use the mapper from {@link JsonMapperProducer} instead of JSON-B. Liberty creates it
+ * before CDI is ready, so it cannot use constructor injection. The priority places it before
+ * Jackson's own provider.
  */
 @Provider
 @Priority(1)

@@ -10,10 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 
@@ -68,7 +68,8 @@ public class LoadBalancerServlet extends HttpServlet {
     answer(response, asked.get().verdict(maxLag.orElse(null)));
   }
 
-  private static void answer(HttpServletResponse response, RoutingDecision routingDecision) throws IOException {
+  private static void answer(HttpServletResponse response, RoutingDecision routingDecision)
+      throws IOException {
     byte[] body = (routingDecision.why() + "\n").getBytes(StandardCharsets.UTF_8);
     response.setStatus(routingDecision.usable() ? 200 : 503);
     response.setContentType("text/plain; charset=utf-8");

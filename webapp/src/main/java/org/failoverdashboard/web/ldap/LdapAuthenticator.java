@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import org.eclipse.microprofile.config.Config;
-import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.ExternalUser;
-import org.failoverdashboard.access.api.RoleGrant;
+import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.ExternalUserRules;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.TlsSocketFactories;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +143,8 @@ public class LdapAuthenticator {
     }
     return ExternalUserRules.admitted(
         arrivals.register(
-            new ExternalUser(settings.issuer(), ldapUser.subject(), ldapUser.former(), known, grants)));
+            new ExternalUser(
+                settings.issuer(), ldapUser.subject(), ldapUser.former(), known, grants)));
   }
 
   private void waitUntil(long nanos) {

@@ -40,7 +40,8 @@ final class LdapConnector {
   private final List<Object> failed = new ArrayList<>();
 
   /** A connection with its server and address. */
-  record OpenLdapConnection(LDAPConnection connection, HostPort server, InetSocketAddress address) {}
+  record OpenLdapConnection(
+      LDAPConnection connection, HostPort server, InetSocketAddress address) {}
 
   LdapConnector(LdapSettings settings, SSLSocketFactory trusting, Time time) {
     this.settings = settings;

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +103,8 @@ final class LdapDirectory {
    * @throws LDAPException if the directory is unavailable
    * @throws SignInRefusedException if the password has expired or must be changed
    */
-  Optional<LdapUser> byPassword(String name, String password) throws LDAPException, SignInRefusedException {
+  Optional<LdapUser> byPassword(String name, String password)
+      throws LDAPException, SignInRefusedException {
     LdapConnector.OpenLdapConnection openLdapConnection = servers.connect();
     try (LDAPConnection connection = openLdapConnection.connection()) {
       bindForSearch(connection);

@@ -97,7 +97,8 @@ final class LdapSettingsReader {
   private static Optional<URI> url(String text, boolean startTls) {
     try {
       URI url = URI.create(text);
-      boolean plain = startTls || IdentityProviderSettings.LOOPBACK.contains(String.valueOf(url.getHost()));
+      boolean plain =
+          startTls || IdentityProviderSettings.LOOPBACK.contains(String.valueOf(url.getHost()));
       return Optional.of(url)
           .filter(it ->
               it.getHost() != null

@@ -28,7 +28,10 @@ final class BrowserCatchUp {
   /** The numbers of an epoch, up to now. */
   record Now(String epoch, long seq) {}
 
-  BrowserCatchUp(SerializedPush.Latest backlog, DashboardSnapshotCache snapshotCache, SerializedPush.Writer writer) {
+  BrowserCatchUp(
+      SerializedPush.Latest backlog,
+      DashboardSnapshotCache snapshotCache,
+      SerializedPush.Writer writer) {
     this.backlog = backlog;
     this.snapshotCache = snapshotCache;
     this.writer = writer;
@@ -67,7 +70,8 @@ final class BrowserCatchUp {
   }
 
   /** A change of permissions changes the epoch, which forces a snapshot. */
-  private List<WebSocketFrame> missing(VisibleClusters visibleClusters, Optional<Change.Seen> seen, Now now) {
+  private List<WebSocketFrame> missing(
+      VisibleClusters visibleClusters, Optional<Change.Seen> seen, Now now) {
     Now its = new Now(now.epoch() + visibleClusters.fingerprint(), now.seq());
     return seen.filter(it -> it.epoch().equals(its.epoch()) && it.seq() <= its.seq())
         .flatMap(it -> missed(visibleClusters, it))
@@ -98,7 +102,8 @@ final class BrowserCatchUp {
 
   /** A snapshot of a moment ago and what changed since, or else one of now. */
   private List<WebSocketFrame> everything(VisibleClusters visibleClusters, Now now) {
-    DashboardSnapshotCache.Written snapshot = snapshotCache.lately(visibleClusters, now.epoch(), now.seq());
+    DashboardSnapshotCache.Written snapshot =
+        snapshotCache.lately(visibleClusters, now.epoch(), now.seq());
     Optional<List<SerializedPush>> since = after(visibleClusters, snapshot.seq());
     if (since.isEmpty()) {
       return snapshotCache.now(visibleClusters, now.epoch(), now.seq()).frames();

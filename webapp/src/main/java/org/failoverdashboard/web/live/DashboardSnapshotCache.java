@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.web.live.PushMessage.Slice;
-import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
+import org.failoverdashboard.web.live.status.ObserverStatus;
 
 /**
  * Caches serialized dashboard snapshots for one second per visibility, so that simultaneous
@@ -38,7 +38,8 @@ final class DashboardSnapshotCache {
   /**
    * @param picture all that is visible, now; answered from memory
    */
-  DashboardSnapshotCache(Function<VisibleClusters, DashboardState> picture, SerializedPush.Writer writer) {
+  DashboardSnapshotCache(
+      Function<VisibleClusters, DashboardState> picture, SerializedPush.Writer writer) {
     this.picture = picture;
     this.writer = writer;
   }
@@ -53,7 +54,8 @@ final class DashboardSnapshotCache {
 
   /** The one of now. */
   Written now(VisibleClusters visibleClusters, String epoch, long seq) {
-    Written fresh = new Written(epoch, seq, writer.time().nanoTime(), written(visibleClusters, epoch, seq));
+    Written fresh =
+        new Written(epoch, seq, writer.time().nanoTime(), written(visibleClusters, epoch, seq));
     last.put(visibleClusters, fresh);
     return fresh;
   }
@@ -69,9 +71,14 @@ final class DashboardSnapshotCache {
     frames.add(
         WebSocketFrame.of(
             writer.write(
-                "snapshot", seq, now, (n, at) -> new PushMessage.Snapshot(epoch, n, at, more, first))));
+                "snapshot",
+                seq,
+                now,
+                (n, at) -> new PushMessage.Snapshot(epoch, n, at, more, first))));
     for (Slice slice : slices.subList(1, slices.size())) {
-      frames.add(WebSocketFrame.of(writer.write("part", seq, now, (n, at) -> new PushMessage.Part(n, at, slice))));
+      frames.add(
+          WebSocketFrame.of(
+              writer.write("part", seq, now, (n, at) -> new PushMessage.Part(n, at, slice))));
     }
     return List.copyOf(frames);
   }
@@ -96,7 +103,8 @@ final class DashboardSnapshotCache {
     for (ObserverStatus one : dashboardState.observers()) {
       observers.add(one.with(some(one.sees(), number)));
     }
-    return new Slice(some(dashboardState.clusters(), number), some(dashboardState.regions(), number), observers);
+    return new Slice(
+        some(dashboardState.clusters(), number), some(dashboardState.regions(), number), observers);
   }
 
   private static <T> List<T> some(List<T> all, int number) {

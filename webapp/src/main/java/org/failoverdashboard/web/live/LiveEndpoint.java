@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The WebSocket endpoint {@code /ws/v1/live}, which sends a snapshot and then every change. A
  * client resumes with {@code ?epoch=&since=}. The handshake is authenticated and origin-checked,
- * and permissions are rechecked while connected. The subprotocol {@value WebSocketFrame#PACKED_PROTOCOL}
- * enables deflated binary frames.
+ * and permissions are rechecked while connected. The subprotocol {@value
+ * WebSocketFrame#PACKED_PROTOCOL} enables deflated binary frames.
  *
  * <p>A client that sends anything is disconnected. Partial-message handlers are used because the
  * container limits only their size, and only for programmatic endpoints.
@@ -44,14 +44,17 @@ public class LiveEndpoint extends Endpoint {
         .ifPresent(visibleClusters ->
             channel =
                 hub.join(
-                    new SessionWire(session), visibleClusters, seen(session.getRequestParameterMap())));
+                    new SessionWire(session),
+                    visibleClusters,
+                    seen(session.getRequestParameterMap())));
   }
 
   /** A part with something in it is refused before it is read; the handlers get empty ones. */
   private void refuseWords(Session session) {
     session.setMaxTextMessageBufferSize(0);
     session.setMaxBinaryMessageBufferSize(0);
-    session.addMessageHandler(String.class, (String _, boolean _) -> sessions.rejectMessage(session));
+    session.addMessageHandler(
+        String.class, (String _, boolean _) -> sessions.rejectMessage(session));
     session.addMessageHandler(
         ByteBuffer.class, (ByteBuffer _, boolean _) -> sessions.rejectMessage(session));
   }

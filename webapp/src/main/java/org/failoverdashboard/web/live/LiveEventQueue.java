@@ -12,6 +12,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
@@ -22,14 +24,12 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.BrowserChannel.Wire;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.InstanceStatusService;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.DashboardStateService;
+import org.failoverdashboard.web.live.status.InstanceStatusService;
 import org.failoverdashboard.web.metrics.PushMetrics;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,8 @@ public class LiveEventQueue {
   /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
   void changed(@Observes @Priority(0) ClusterViewChanged changed) {
     ClusterView shown = simulationService.applyTo(changed.view());
-    changes.add(new Change.ViewChanged(new UpdateThrottle.Due(shown, changed.at(), changed.atNanos())));
+    changes.add(
+        new Change.ViewChanged(new UpdateThrottle.Due(shown, changed.at(), changed.atNanos())));
   }
 
   void changed(@Observes ReadinessChanged changed) {
@@ -91,7 +92,9 @@ public class LiveEventQueue {
   void changed(@Observes PeerViewChanged changed) {
     changes.add(
         new Change.SightMoved(
-            changed.sight().observer(), InstanceStatusService.item(changed.sight()), time.nanoTime()));
+            changed.sight().observer(),
+            InstanceStatusService.item(changed.sight()),
+            time.nanoTime()));
   }
 
   void changed(@Observes InventoryChanged changed) {

@@ -12,21 +12,21 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.failoverdashboard.access.api.VisibleClusters;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.live.SerializedPush.Audience;
-import org.failoverdashboard.web.live.UpdateThrottle.MetricsBandwidthBudget;
-import org.failoverdashboard.web.live.UpdateThrottle.BatchTimer;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.web.live.PushMessage.NodeNumbers;
 import org.failoverdashboard.web.live.PushMessage.ObserverHead;
+import org.failoverdashboard.web.live.SerializedPush.Audience;
+import org.failoverdashboard.web.live.UpdateThrottle.BatchTimer;
+import org.failoverdashboard.web.live.UpdateThrottle.MetricsBandwidthBudget;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.DashboardStateService;
+import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,11 +78,16 @@ final class LiveFeed {
    * @param epoch names this run of this instance
    * @param picture all that is visible, now; answered from memory
    */
-  LiveFeed(String epoch, Function<VisibleClusters, DashboardState> picture, ObjectMapper json, Time time) {
+  LiveFeed(
+      String epoch,
+      Function<VisibleClusters, DashboardState> picture,
+      ObjectMapper json,
+      Time time) {
     this.run = epoch;
     this.epoch = epoch;
     this.writer = new SerializedPush.Writer(json, time);
-    this.browserCatchUp = new BrowserCatchUp(backlog, new DashboardSnapshotCache(picture, writer), writer);
+    this.browserCatchUp =
+        new BrowserCatchUp(backlog, new DashboardSnapshotCache(picture, writer), writer);
     this.time = time;
   }
 
@@ -107,7 +112,8 @@ final class LiveFeed {
       case Change.SightMoved(String observer, var sight, long since) ->
           sightMoved(observer, sight, since);
       case Change.Tick(var parts) -> tick(parts);
-      case Change.Joined(BrowserChannel channel, Change.Seen seen) -> browserCatchUp.add(channel, seen);
+      case Change.Joined(BrowserChannel channel, Change.Seen seen) ->
+          browserCatchUp.add(channel, seen);
       case Change.Left(BrowserChannel channel) -> {
         channels.remove(channel);
         browserCatchUp.remove(channel);
@@ -134,7 +140,8 @@ final class LiveFeed {
       addNumbers(now);
     }
     sendRound();
-    browserCatchUp.sendMissed(new BrowserCatchUp.Now(epoch, seq), channel -> admitted(channel, now));
+    browserCatchUp.sendMissed(
+        new BrowserCatchUp.Now(epoch, seq), channel -> admitted(channel, now));
   }
 
   /** In how many nanoseconds {@link #flush} has something to do; empty when nothing waits. */
@@ -144,7 +151,9 @@ final class LiveFeed {
         outgoing.isEmpty() && browserCatchUp.isEmpty()
             ? sooner(updateThrottle.nextDue(now), now)
             : OptionalLong.of(0);
-    return due.isEmpty() ? due : OptionalLong.of(Math.max(batchTimer.remaining(now), due.getAsLong()));
+    return due.isEmpty()
+        ? due
+        : OptionalLong.of(Math.max(batchTimer.remaining(now), due.getAsLong()));
   }
 
   private OptionalLong sooner(OptionalLong views, long now) {
@@ -191,7 +200,8 @@ final class LiveFeed {
     channels.keySet().forEach(this::remember);
     if (!parts.equals(degraded)) {
       degraded = parts;
-      send("degraded", Audience.EVERYBODY, now, (n, at) -> new PushMessage.OfDegraded(n, at, parts));
+      send(
+          "degraded", Audience.EVERYBODY, now, (n, at) -> new PushMessage.OfDegraded(n, at, parts));
       return;
     }
     if (outgoing.isEmpty() && !batchTimer.sentSince(now - LATELY.toNanos())) {
@@ -277,7 +287,9 @@ final class LiveFeed {
 
   private List<WebSocketFrame> round(VisibleClusters visibleClusters) {
     return WebSocketFrame.split(
-        outgoing.stream().filter(serializedPush -> serializedPush.audience().includes(visibleClusters)).toList());
+        outgoing.stream()
+            .filter(serializedPush -> serializedPush.audience().includes(visibleClusters))
+            .toList());
   }
 
   private void addNumbers(long now) {
@@ -302,7 +314,8 @@ final class LiveFeed {
             .flatMap(cluster -> cluster.nodes().stream())
             .map(NodeNumbers::of)
             .toList();
-    return write(NUMBERS, (n, at) -> new PushMessage.OfNumbers(n, at, numbers)).to(Audience.just(visibleClusters));
+    return write(NUMBERS, (n, at) -> new PushMessage.OfNumbers(n, at, numbers))
+        .to(Audience.just(visibleClusters));
   }
 
   private SerializedPush write(String key, SerializedPush.Writer.Numbered numbered) {
@@ -342,7 +355,8 @@ final class LiveFeed {
      *
      * @param due the view read after the change; a newer one may already have been sent
      */
-    record ReadinessMoved(UpdateThrottle.Due due, ClusterStatus.Ready readiness) implements Change {}
+    record ReadinessMoved(UpdateThrottle.Due due, ClusterStatus.Ready readiness)
+        implements Change {}
 
     record IncidentMoved(Incident incident, long sinceNanos) implements Change {}
 

@@ -6,15 +6,15 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,8 @@ sealed interface PushMessage {
    *
    * @param parts how many {@link Part}s follow; nothing else comes between them
    */
-  record Snapshot(String epoch, long seq, Instant at, int parts, @JsonUnwrapped DashboardState picture)
+  record Snapshot(
+      String epoch, long seq, Instant at, int parts, @JsonUnwrapped DashboardState picture)
       implements PushMessage {}
 
   /** More clusters, regions and sights of the snapshot before it, whose number it has. */

@@ -119,7 +119,10 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
     Optional<List<SerializedPush>> after(long seq) {
       return seq < lost
           ? Optional.empty()
-          : Optional.of(byKey.values().stream().filter(serializedPush -> serializedPush.seq() > seq).toList());
+          : Optional.of(
+              byKey.values().stream()
+                  .filter(serializedPush -> serializedPush.seq() > seq)
+                  .toList());
     }
 
     void clear() {

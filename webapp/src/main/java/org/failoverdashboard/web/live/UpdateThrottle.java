@@ -19,8 +19,8 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
  * Throttles cluster updates to browsers. State changes go out at once, text changes are
  * rate-limited per cluster, and metrics wait for spare bandwidth.
  *
- * <p>{@link ChangeKind} classifies a change, {@link MetricsBandwidthBudget} limits the bandwidth, and {@link
- * BatchTimer} times the batches.
+ * <p>{@link ChangeKind} classifies a change, {@link MetricsBandwidthBudget} limits the bandwidth,
+ * and {@link BatchTimer} times the batches.
  */
 final class UpdateThrottle {
   /**

@@ -47,7 +47,9 @@ final class WebSocketFrame {
     this.text =
         messages.size() == 1
             ? messages.getFirst().text()
-            : messages.stream().map(SerializedPush::text).collect(Collectors.joining(",", "[", "]"));
+            : messages.stream()
+                .map(SerializedPush::text)
+                .collect(Collectors.joining(",", "[", "]"));
     this.shared = shared;
   }
 

@@ -9,9 +9,9 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
  * Writes domain events to the log with their IDs, so that log lines and events can be correlated.

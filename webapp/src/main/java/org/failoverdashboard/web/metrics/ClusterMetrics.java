@@ -15,11 +15,12 @@ import java.util.stream.Collectors;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -28,7 +29,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,7 +192,9 @@ class ClusterMetrics {
           "failover_node_up",
           "1 if the server responds, otherwise 0",
           cluster,
-          it -> it.of(node.id(), now -> truth(!now.unresponsive() && now.state() != NodeState.UNKNOWN)),
+          it ->
+              it.of(
+                  node.id(), now -> truth(!now.unresponsive() && now.state() != NodeState.UNKNOWN)),
           tags);
     }
     for (String role : ROLES) {

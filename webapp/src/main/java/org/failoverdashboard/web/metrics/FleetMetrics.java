@@ -12,6 +12,8 @@ import java.util.function.ToDoubleFunction;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -20,8 +22,6 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.DomainEvent;
 
 /** Exports fleet-wide metrics for nodes, clusters, incidents and dependencies. */
 @ApplicationScoped
@@ -103,7 +103,11 @@ public class FleetMetrics {
   }
 
   private void gauge(
-      String name, String help, String tag, Enum<?> value, ToDoubleFunction<LiveClusterViews> count) {
+      String name,
+      String help,
+      String tag,
+      Enum<?> value,
+      ToDoubleFunction<LiveClusterViews> count) {
     registry.gauge(
         metadata(name, help),
         live,

@@ -19,9 +19,9 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.eclipse.microprofile.metrics.Timer;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Exports the count and duration of write outages by kind and outcome. Every instance counts all

@@ -19,8 +19,8 @@ import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
 import org.failoverdashboard.web.security.AuthenticationEvents;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,8 @@ public class BackChannelLogoutServlet extends HttpServlet {
     }
   }
 
-  private static ProviderLogout read(OidcClient oidcClient, @Nullable String token) throws SignInRefusedException {
+  private static ProviderLogout read(OidcClient oidcClient, @Nullable String token)
+      throws SignInRefusedException {
     OidcProvider provider = oidcClient.provider();
     try {
       LogoutTokenClaimsSet claims =

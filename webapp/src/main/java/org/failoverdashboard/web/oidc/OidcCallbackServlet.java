@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.ExternalUser;
+import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.ExternalUserRules;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
 import org.failoverdashboard.web.problem.PlainPage;
 import org.failoverdashboard.web.problem.ProblemFactory;
@@ -43,7 +43,8 @@ public class OidcCallbackServlet extends HttpServlet {
   private static final int MOST = 12;
   private static final int MOST_OF_ONE = 6;
 
-  private final transient ConcurrencyLimiter concurrencyLimiter = new ConcurrencyLimiter(MOST, MOST_OF_ONE);
+  private final transient ConcurrencyLimiter concurrencyLimiter =
+      new ConcurrencyLimiter(MOST, MOST_OF_ONE);
 
   @Inject private transient OidcConfiguration oidcConfiguration;
   @Inject private transient SecretCipher secretCipher;
@@ -70,7 +71,8 @@ public class OidcCallbackServlet extends HttpServlet {
     }
   }
 
-  private String arrive(OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
+  private String arrive(
+      OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
       throws SignInRefusedException {
     String address = request.getRemoteAddr();
     if (!concurrencyLimiter.tryAcquire(address)) {
@@ -79,7 +81,8 @@ public class OidcCallbackServlet extends HttpServlet {
     try {
       return signIn(oidcClient, request, response);
     } catch (ControlDatabaseException away) {
-      throw new SignInRefusedException(SignInRefusal.DATABASE_AWAY, String.valueOf(away.getMessage()));
+      throw new SignInRefusedException(
+          SignInRefusal.DATABASE_AWAY, String.valueOf(away.getMessage()));
     } catch (RuntimeException failed) {
       if (ProblemFactory.isDatabaseUnavailable(failed)) {
         throw new SignInRefusedException(
@@ -92,7 +95,8 @@ public class OidcCallbackServlet extends HttpServlet {
   }
 
   /** Starts a session and returns the redirect path; empty for the overview. */
-  private String signIn(OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
+  private String signIn(
+      OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
       throws SignInRefusedException {
     OidcLoginState oidcLoginState =
         OidcLoginState.take(secretCipher, request, response)
@@ -102,15 +106,22 @@ public class OidcCallbackServlet extends HttpServlet {
     URI back = oidcClient.address(PATH, request);
     var answer = oidcLoginState.validateCallback(oidcClient, back, brought(request), time.now());
     var verifiedIdToken =
-        oidcClient.exchange().exchange(oidcClient.provider(), answer.getAuthorizationCode(), oidcLoginState, back);
-    Identity who = ExternalUserRules.admitted(people.register(toUser(oidcClient, verifiedIdToken, people)));
-    sessions.beginExternal(who, oidcClient.settings().life(), origin(verifiedIdToken), request, response);
+        oidcClient
+            .exchange()
+            .exchange(oidcClient.provider(), answer.getAuthorizationCode(), oidcLoginState, back);
+    Identity who =
+        ExternalUserRules.admitted(people.register(toUser(oidcClient, verifiedIdToken, people)));
+    sessions.beginExternal(
+        who, oidcClient.settings().life(), origin(verifiedIdToken), request, response);
     events.signedIn(who, request.getRemoteAddr());
     return oidcLoginState.next();
   }
 
   /** Maps the claims to a user. If the user no longer has a role, their sessions are ended. */
-  static ExternalUser toUser(OidcClient oidcClient, OidcCodeExchange.VerifiedIdToken verifiedIdToken, ExternalUserService known)
+  static ExternalUser toUser(
+      OidcClient oidcClient,
+      OidcCodeExchange.VerifiedIdToken verifiedIdToken,
+      ExternalUserService known)
       throws SignInRefusedException {
     try {
       return oidcClient.claims().toUser(verifiedIdToken);

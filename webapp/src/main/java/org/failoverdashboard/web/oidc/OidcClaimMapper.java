@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.web.company.ExternalUserRules;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the claims of a verified ID token to a username and roles. */
@@ -20,7 +20,8 @@ final class OidcClaimMapper {
     this.settings = settings;
   }
 
-  ExternalUser toUser(OidcCodeExchange.VerifiedIdToken verifiedIdToken) throws SignInRefusedException {
+  ExternalUser toUser(OidcCodeExchange.VerifiedIdToken verifiedIdToken)
+      throws SignInRefusedException {
     try {
       return toUser(verifiedIdToken.claims());
     } catch (SignInRefusedException refused) {

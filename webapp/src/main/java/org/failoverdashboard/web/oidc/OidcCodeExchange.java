@@ -30,8 +30,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges an OIDC authorization code for an ID token and validates the token. */
@@ -62,12 +62,14 @@ final class OidcCodeExchange {
   /**
    * @param back the redirect URI that received the code
    */
-  VerifiedIdToken exchange(OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI back)
+  VerifiedIdToken exchange(
+      OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI back)
       throws SignInRefusedException {
     OIDCTokens tokens = asked(provider, code, oidcLoginState, back).getOIDCTokens();
     JWT token = tokens.getIDToken();
     try {
-      IDTokenClaimsSet claims = provider.idTokens().validate(token, new Nonce(oidcLoginState.nonce()));
+      IDTokenClaimsSet claims =
+          provider.idTokens().validate(token, new Nonce(oidcLoginState.nonce()));
       URI place = provider.metadata().getUserInfoEndpointURI();
       String missing = complete(claims, place, tokens.getAccessToken());
       return new VerifiedIdToken(claims, token.getParsedString(), missing);

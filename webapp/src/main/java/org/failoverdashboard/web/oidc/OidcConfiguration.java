@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;
 import org.failoverdashboard.web.security.AuthenticationService;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,10 @@ public class OidcConfiguration {
 
   /** The components needed to call the provider. */
   record OidcClient(
-      OidcSettings settings, OidcProvider.DiscoveryCache source, OidcCodeExchange exchange, OidcClaimMapper claims) {
+      OidcSettings settings,
+      OidcProvider.DiscoveryCache source,
+      OidcCodeExchange exchange,
+      OidcClaimMapper claims) {
     OidcProvider provider() throws SignInRefusedException {
       try {
         return source.get();

@@ -30,15 +30,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one OIDC sign-in (OpenID Connect Core 1.0, 3.1, with PKCE, RFC 7636), from {@link
- * OidcSignInServlet} to {@link OidcCallbackServlet}. It is kept in an encrypted cookie, so any instance
- * can complete it and abandoned sign-ins need no storage.
+ * OidcSignInServlet} to {@link OidcCallbackServlet}. It is kept in an encrypted cookie, so any
+ * instance can complete it and abandoned sign-ins need no storage.
  *
  * @param state binds the callback URL to this browser
  * @param nonce binds the ID token to this sign-in
@@ -70,7 +70,8 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
    * @param back the redirect URI
    * @param another true to make the provider prompt for credentials even if the user is signed in
    */
-  URI authorizationUri(OidcClient oidcClient, URI back, boolean another) throws SignInRefusedException {
+  URI authorizationUri(OidcClient oidcClient, URI back, boolean another)
+      throws SignInRefusedException {
     OidcSettings settings = oidcClient.settings();
     AuthenticationRequest.Builder request =
         new AuthenticationRequest.Builder(
@@ -91,7 +92,8 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
       throws SignInRefusedException {
     AuthenticationResponse answer = parsed(back, brought);
     if (Duration.between(Instant.ofEpochMilli(begunMs), now).compareTo(LASTS) > 0) {
-      throw new SignInRefusedException(SignInRefusal.STALE, "The sign-in took more than ten minutes");
+      throw new SignInRefusedException(
+          SignInRefusal.STALE, "The sign-in took more than ten minutes");
     }
     if (!new State(state).equals(answer.getState())) {
       throw new SignInRefusedException(
@@ -117,7 +119,8 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
   }
 
   /** Rejects a response from another provider (RFC 9207). */
-  private static void check(OidcProvider provider, @Nullable Issuer said) throws SignInRefusedException {
+  private static void check(OidcProvider provider, @Nullable Issuer said)
+      throws SignInRefusedException {
     boolean right =
         said == null
             ? !provider.metadata().supportsAuthorizationResponseIssuerParam()
@@ -152,7 +155,8 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
   private static Optional<OidcLoginState> open(SecretCipher secretCipher, String text) {
     try {
       byte[] sealed = Base64.getUrlDecoder().decode(text);
-      return Optional.of(JSON.readValue(secretCipher.decrypt(PURPOSE, sealed), OidcLoginState.class));
+      return Optional.of(
+          JSON.readValue(secretCipher.decrypt(PURPOSE, sealed), OidcLoginState.class));
     } catch (MissingSecretException | IllegalArgumentException | JsonProcessingException foreign) {
       return Optional.empty();
     }

@@ -44,10 +44,13 @@ public class OidcSignOut {
         RequestIdentity.in(request).map(Identity::session).flatMap(sessionService::idToken);
     return token.isEmpty()
         ? Optional.empty()
-        : oidcConfiguration.ready().flatMap(oidcClient -> logoutUri(oidcClient, token.get(), request));
+        : oidcConfiguration
+            .ready()
+            .flatMap(oidcClient -> logoutUri(oidcClient, token.get(), request));
   }
 
-  private static Optional<URI> logoutUri(OidcClient oidcClient, String token, HttpServletRequest request) {
+  private static Optional<URI> logoutUri(
+      OidcClient oidcClient, String token, HttpServletRequest request) {
     try {
       return logoutUri(oidcClient, token, oidcClient.address("/login.xhtml", request));
     } catch (SignInRefusedException | ParseException away) {

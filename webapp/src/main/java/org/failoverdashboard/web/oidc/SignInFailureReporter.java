@@ -71,7 +71,8 @@ public class SignInFailureReporter {
       return false;
     }
     try {
-      Instant told = Instant.parse(secretCipher.decrypt(KNOWN, Base64.getUrlDecoder().decode(mark)));
+      Instant told =
+          Instant.parse(secretCipher.decrypt(KNOWN, Base64.getUrlDecoder().decode(mark)));
       return time.now().isBefore(told.plus(TOLD_FOR));
     } catch (MissingSecretException | IllegalArgumentException | DateTimeParseException forged) {
       return false;

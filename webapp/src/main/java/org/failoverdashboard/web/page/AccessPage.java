@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
-import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.access.PermissionHolders;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +73,10 @@ public class AccessPage {
   /** Returns the users, keys and groups that can perform the selected action. */
   public List<PermissionHolders.Holder> getHolders() {
     return Stream.of(PermissionHolders.PermissionCategory.values())
-        .filter(permissionCategory -> permissionCategory.name().toLowerCase(Locale.ROOT).equals(getDeed()))
-        .flatMap(permissionCategory -> holders.find(permissionCategory, getWhere().isEmpty() ? null : getWhere()).stream())
+        .filter(permissionCategory ->
+            permissionCategory.name().toLowerCase(Locale.ROOT).equals(getDeed()))
+        .flatMap(permissionCategory ->
+            holders.find(permissionCategory, getWhere().isEmpty() ? null : getWhere()).stream())
         .toList();
   }
 

@@ -6,9 +6,9 @@ import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.Objects;
-import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.access.api.UserForm;
+import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.PermissionHolders;
 

@@ -11,8 +11,8 @@ import java.util.UUID;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessionService;
-import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.PasswordChangeService;
@@ -121,7 +121,9 @@ public class AccountPage {
   }
 
   public void signOutEverywhere() {
-    done(() -> userService.signOutEverywhere(caller.username(), caller.actor()), SessionEndReason.EVERYWHERE);
+    done(
+        () -> userService.signOutEverywhere(caller.username(), caller.actor()),
+        SessionEndReason.EVERYWHERE);
   }
 
   /**

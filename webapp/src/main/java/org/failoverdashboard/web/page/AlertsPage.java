@@ -12,13 +12,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.NotificationChannel;
-import org.failoverdashboard.alerting.api.ChannelForm;
-import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.ChannelService;
-import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
+import org.failoverdashboard.alerting.api.ChannelForm;
+import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -142,7 +142,8 @@ public class AlertsPage {
       if (said.channels().isEmpty()) {
         throw new InvalidInputException("channels", "must name at least one channel");
       }
-      AlertScope matching = form.read(AlertScope.class, "severities", "kinds", "clusters", "regions", "tags");
+      AlertScope matching =
+          form.read(AlertScope.class, "severities", "kinds", "clusters", "regions", "tags");
       AlertRoute route =
           new AlertRoute(
               matching.equals(AlertScope.ALL) ? null : matching,
@@ -209,7 +210,8 @@ public class AlertsPage {
   private static String describe(AlertRecipient alertRecipient) {
     return alertRecipient.afterMinutes() == 0
         ? alertRecipient.channel()
-        : "%s (if unacknowledged for %d min)".formatted(alertRecipient.channel(), alertRecipient.afterMinutes());
+        : "%s (if unacknowledged for %d min)"
+            .formatted(alertRecipient.channel(), alertRecipient.afterMinutes());
   }
 
   public void save() {

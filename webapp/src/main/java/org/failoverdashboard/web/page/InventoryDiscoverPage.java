@@ -16,18 +16,18 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.edits.CloudRegions;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
-import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,7 +115,8 @@ public class InventoryDiscoverPage {
       return;
     }
     try {
-      form.getValues().put(PASSWORD, secretCipher.decrypt(context(), Base64.getDecoder().decode(sealed)));
+      form.getValues()
+          .put(PASSWORD, secretCipher.decrypt(context(), Base64.getDecoder().decode(sealed)));
     } catch (MissingSecretException | IllegalArgumentException ofAnotherServer) {
       throw new InvalidInputException(
           PASSWORD, "must be entered again because the connection details changed");

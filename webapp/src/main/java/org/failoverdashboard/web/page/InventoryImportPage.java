@@ -46,8 +46,11 @@ public class InventoryImportPage {
     form.tryEdit(() -> {
       if (CsvServerList.isServerList(text)) {
         CsvServerList table = CsvServerList.read(text);
-        ConfigurationDocument document = ConfigurationDocument.of(table.mergeInto(editor.export()), null);
-        changes = table.withLineNumbers(() -> inventory.edit(document.toEdit(prune, channelService), options));
+        ConfigurationDocument document =
+            ConfigurationDocument.of(table.mergeInto(editor.export()), null);
+        changes =
+            table.withLineNumbers(
+                () -> inventory.edit(document.toEdit(prune, channelService), options));
       } else {
         changes = inventory.edit(document(text).toEdit(prune, channelService), options);
       }

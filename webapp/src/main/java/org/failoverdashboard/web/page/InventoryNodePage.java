@@ -62,7 +62,8 @@ public class InventoryNodePage {
   }
 
   private void fill(VersionedForm<ClusterForm> versionedForm) {
-    List<NodeForm> nodes = versionedForm.form().nodes() == null ? List.of() : versionedForm.form().nodes();
+    List<NodeForm> nodes =
+        versionedForm.form().nodes() == null ? List.of() : versionedForm.form().nodes();
     nodes.stream().filter(each -> node.equals(each.name())).forEach(form::fill);
     form.getValues().put("version", versionedForm.version());
   }

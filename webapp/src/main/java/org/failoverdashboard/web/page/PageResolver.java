@@ -7,9 +7,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.UUID;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;
@@ -40,7 +40,8 @@ public class PageResolver {
             .anyMatch(node -> node.name().equals(name));
     return there
         ? cluster(cluster)
-        : ResolvedPage.missing("There is no node called " + name + " in cluster " + cluster, MISTYPED);
+        : ResolvedPage.missing(
+            "There is no node called " + name + " in cluster " + cluster, MISTYPED);
   }
 
   ResolvedPage region(String code) {

@@ -18,17 +18,17 @@ import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.web.access.PermissionHolders;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.ldap.LdapUnavailableException;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;
+import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.oidc.OidcConfiguration;
-import org.failoverdashboard.web.oidc.SignInFailureReporter;
 import org.failoverdashboard.web.oidc.OidcSignOut;
+import org.failoverdashboard.web.oidc.SignInFailureReporter;
 import org.failoverdashboard.web.security.AuthenticationResult;
+import org.failoverdashboard.web.security.AuthenticationService;
 import org.failoverdashboard.web.security.PageType;
 import org.failoverdashboard.web.security.SessionEndReason;
-import org.failoverdashboard.web.security.AuthenticationService;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the sign-in form and the sign-out button. */
@@ -134,7 +134,9 @@ public class SignInPage {
   public String getRefusal() {
     return refusal
         .or(() ->
-            oidcConfiguration.isMisconfigured() ? Optional.of(SignInRefusal.MISCONFIGURED) : Optional.empty())
+            oidcConfiguration.isMisconfigured()
+                ? Optional.of(SignInRefusal.MISCONFIGURED)
+                : Optional.empty())
         .map(this::advice)
         .orElse("");
   }

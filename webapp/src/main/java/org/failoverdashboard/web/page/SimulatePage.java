@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
-import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

@@ -6,11 +6,11 @@ import jakarta.faces.model.SelectItemGroup;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfLink;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfNode;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfRegion;
-import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -85,7 +85,9 @@ public class SimulationTargets {
   }
 
   private String manner(Cluster cluster, Node node) {
-    return simulationService.isLab(cluster.name(), node.name()) ? " (lab: real)" : " (display only)";
+    return simulationService.isLab(cluster.name(), node.name())
+        ? " (lab: real)"
+        : " (display only)";
   }
 
   private List<SelectItem> regions() {

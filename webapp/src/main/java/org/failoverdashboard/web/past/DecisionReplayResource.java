@@ -15,14 +15,14 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.past.DecisionReplay;
 import org.failoverdashboard.history.api.past.DecisionReplayService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.act.DecisionItem;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,8 @@ public class DecisionReplayResource {
     policy.over(cluster.policy());
     PastTimeRange pastTimeRange = PastTimeRange.read(form.from(), form.to(), LONGEST, time.now());
     DecisionReplay decisionReplay =
-        replayService.redecide(name, pastTimeRange.from(), pastTimeRange.to(), then -> policy.over(then));
+        replayService.redecide(
+            name, pastTimeRange.from(), pastTimeRange.to(), then -> policy.over(then));
     return RedecisionItem.of(name, decisionReplay);
   }
 

@@ -20,7 +20,8 @@ record PastTimeRange(Instant from, Instant to) {
    * @throws InvalidInputException when one of them is no moment, it begins in the future, ends
    *     before it begins, or is longer than allowed
    */
-  static PastTimeRange read(@Nullable String from, @Nullable String to, Duration longest, Instant now) {
+  static PastTimeRange read(
+      @Nullable String from, @Nullable String to, Duration longest, Instant now) {
     Instant begin = at(FROM, from);
     Instant end = at("to", to);
     if (begin.isAfter(now)) {

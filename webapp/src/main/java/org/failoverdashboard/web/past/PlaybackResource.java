@@ -13,10 +13,10 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
-import org.failoverdashboard.history.api.past.PointInTimeService;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for playing back a cluster's history. */
@@ -41,9 +41,11 @@ public class PlaybackResource {
           @Nullable String from,
       @Parameter(description = "ISO-8601; a future time means now") @QueryParam("to")
           @Nullable String to) {
-    PastTimeRange pastTimeRange = PastTimeRange.read(from, to, PointInTimeService.LONGEST_PLAYBACK, time.now());
+    PastTimeRange pastTimeRange =
+        PastTimeRange.read(from, to, PointInTimeService.LONGEST_PLAYBACK, time.now());
     try {
-      return pointInTimeService.playback(name, pastTimeRange.from(), pastTimeRange.to())
+      return pointInTimeService
+          .playback(name, pastTimeRange.from(), pastTimeRange.to())
           .map(PlaybackItem::of)
           .orElseThrow(
               () -> new NotFoundException("No cluster called " + name + " was ever monitored."));

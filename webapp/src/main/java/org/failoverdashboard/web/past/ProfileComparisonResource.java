@@ -12,10 +12,10 @@ import java.time.Duration;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.history.api.past.ProfileComparison;
-import org.failoverdashboard.history.api.past.DecisionReplayService;
-import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.past.DecisionReplayService;
+import org.failoverdashboard.history.api.past.ProfileComparison;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /** REST resource that compares the timing profiles on a cluster's history. */
 @Path("clusters/{name}/profile-comparison")

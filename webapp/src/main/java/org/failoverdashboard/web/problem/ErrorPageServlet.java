@@ -33,7 +33,9 @@ public class ErrorPageServlet extends HttpServlet {
     Object failure = request.getAttribute(RequestDispatcher.ERROR_EXCEPTION);
     Object status = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
     Optional<Problem> away =
-        failure instanceof Throwable thrown ? ProblemFactory.ifUnavailable(thrown) : Optional.empty();
+        failure instanceof Throwable thrown
+            ? ProblemFactory.ifUnavailable(thrown)
+            : Optional.empty();
     if (away.isPresent()) {
       response.setHeader("Retry-After", RETRY_AFTER_SECONDS);
     }

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.events.UnknownStreamException;
-import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.events.UnknownStreamException;
+import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to problem documents. */
@@ -116,7 +116,10 @@ public final class ProblemFactory {
 
   private static Problem unavailable(String detail) {
     return Problem.of(
-        "control-database-unavailable", UNAVAILABLE, "The control database is not available", detail);
+        "control-database-unavailable",
+        UNAVAILABLE,
+        "The control database is not available",
+        detail);
   }
 
   /** What REST itself refuses: addresses, methods, media types, sizes. */

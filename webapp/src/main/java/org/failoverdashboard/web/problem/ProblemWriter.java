@@ -13,7 +13,8 @@ public class ProblemWriter {
   @Inject private ObjectMapper json;
 
   /** Sends an HTML page to browsers and a problem document to other clients. */
-  public void writeNegotiated(Problem problem, HttpServletRequest request, HttpServletResponse response)
+  public void writeNegotiated(
+      Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     // Browsers ask for HTML where they show the answer, and for nothing special in scripts.
     String accept = request.getHeader("Accept");

@@ -13,12 +13,12 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
+import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
 
 /** The REST endpoint for a cluster's chart annotations. */
 @Path("clusters/{cluster}/marks")

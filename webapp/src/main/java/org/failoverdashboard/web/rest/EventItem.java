@@ -3,9 +3,9 @@ package org.failoverdashboard.web.rest;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

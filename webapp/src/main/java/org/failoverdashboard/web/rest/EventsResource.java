@@ -17,11 +17,11 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,10 @@ public class EventsResource {
     VisibleClusters visibleClusters = caller.visible();
     if (stream == null) {
       return log.correlatedWith(
-          correlation, visibleClusters.everything() ? null : streams(visibleClusters), before, limit);
+          correlation,
+          visibleClusters.everything() ? null : streams(visibleClusters),
+          before,
+          limit);
     }
     if (!sees(visibleClusters, stream)) {
       throw new UnknownStreamException(stream);

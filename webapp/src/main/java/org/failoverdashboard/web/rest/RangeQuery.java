@@ -7,8 +7,8 @@ import java.time.Instant;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
-import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.history.api.charts.ChartService;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -21,13 +21,18 @@ public class ReadSourceHeaderFilter implements ContainerResponseFilter {
 
   @Override
   public void filter(ContainerRequestContext request, ContainerResponseContext response) {
-    source.current().ifPresent(readSourceStatus -> response.getHeaders().putSingle(NAME, text(readSourceStatus)));
+    source
+        .current()
+        .ifPresent(
+            readSourceStatus -> response.getHeaders().putSingle(NAME, text(readSourceStatus)));
   }
 
   static String text(ReadSourceStatus readSourceStatus) {
     if (!readSourceStatus.replica()) {
       return "primary";
     }
-    return readSourceStatus.behind() == null ? "replica" : "replica; behind-ms=" + readSourceStatus.behind().toMillis();
+    return readSourceStatus.behind() == null
+        ? "replica"
+        : "replica; behind-ms=" + readSourceStatus.behind().toMillis();
   }
 }

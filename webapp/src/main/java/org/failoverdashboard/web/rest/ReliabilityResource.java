@@ -14,10 +14,10 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.VisibleClusters;
-import org.failoverdashboard.history.api.incidents.ReliabilityService;
-import org.failoverdashboard.history.api.incidents.ReliabilityReport;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.incidents.ReliabilityReport;
+import org.failoverdashboard.history.api.incidents.ReliabilityService;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

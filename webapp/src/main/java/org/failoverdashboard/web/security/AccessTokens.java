@@ -12,8 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKey;
@@ -201,7 +201,8 @@ final class AccessTokens {
         .orElseThrow(() -> new UnresolvableKeyException("Unknown or retired signing key."));
   }
 
-  private Optional<VerifiedToken> read(JwtClaims claims, String key) throws MalformedClaimException {
+  private Optional<VerifiedToken> read(JwtClaims claims, String key)
+      throws MalformedClaimException {
     Long stamp = claims.getClaimValue(STAMP, Long.class);
     Long ends = claims.getClaimValue(SESSION_ENDS, Long.class);
     String id = claims.getStringClaimValue(SESSION);

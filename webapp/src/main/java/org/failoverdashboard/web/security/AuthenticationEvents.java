@@ -8,8 +8,8 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Map;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
@@ -36,7 +36,11 @@ public class AuthenticationEvents {
 
   @Inject
   public AuthenticationEvents(
-      UserService userService, Event<Rejection> counted, Event<DomainEvent> happened, IdGenerator idGenerator, Time time) {
+      UserService userService,
+      Event<Rejection> counted,
+      Event<DomainEvent> happened,
+      IdGenerator idGenerator,
+      Time time) {
     this.userService = userService;
     this.counted = counted;
     this.happened = happened;
@@ -91,7 +95,8 @@ public class AuthenticationEvents {
   /** Records an event in the {@code access} stream. */
   public void record(String type, Actor who, String summary, Map<String, Object> payload) {
     happened.fire(
-        new DomainEvent(idGenerator.next(), "access", type, time.now(), who, null, summary, payload));
+        new DomainEvent(
+            idGenerator.next(), "access", type, time.now(), who, null, summary, payload));
   }
 
   /**

@@ -10,13 +10,13 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
+import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.web.company.SignInRefusedException;
-import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;
+import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
 
 /**
@@ -77,7 +77,8 @@ public class AuthenticationService {
         return counted(AuthenticationResult.of(screen), request);
       }
     }
-    if (authenticationResult instanceof AuthenticationResult.Unauthenticated && sessions.forged(request)) {
+    if (authenticationResult instanceof AuthenticationResult.Unauthenticated
+        && sessions.forged(request)) {
       refused("An invalid session token", request);
     }
     return authenticationResult;
@@ -108,14 +109,22 @@ public class AuthenticationService {
     if (!rate.allows(request.getRemoteAddr())) {
       return new AuthenticationResult.Throttled(ONE_SECOND);
     }
-    AuthenticationResult authenticationResult = AuthenticationResult.of(sessions.renewed(request, response));
-    return authenticationResult instanceof AuthenticationResult.Authenticated ? counted(authenticationResult, request) : authenticationResult;
+    AuthenticationResult authenticationResult =
+        AuthenticationResult.of(sessions.renewed(request, response));
+    return authenticationResult instanceof AuthenticationResult.Authenticated
+        ? counted(authenticationResult, request)
+        : authenticationResult;
   }
 
-  private AuthenticationResult counted(AuthenticationResult authenticationResult, HttpServletRequest request) {
+  private AuthenticationResult counted(
+      AuthenticationResult authenticationResult, HttpServletRequest request) {
     String counted =
-        authenticationResult instanceof AuthenticationResult.Authenticated(Identity who) ? who.principal() : request.getRemoteAddr();
-    return rate.allows(counted) ? authenticationResult : new AuthenticationResult.Throttled(ONE_SECOND);
+        authenticationResult instanceof AuthenticationResult.Authenticated(Identity who)
+            ? who.principal()
+            : request.getRemoteAddr();
+    return rate.allows(counted)
+        ? authenticationResult
+        : new AuthenticationResult.Throttled(ONE_SECOND);
   }
 
   /**
@@ -142,7 +151,8 @@ public class AuthenticationService {
 
   private AuthenticationResult byBearer(String token, HttpServletRequest request) {
     Optional<Identity> apiKey = identityResolver.byKey(token);
-    AuthenticationResult authenticationResult = apiKey.isPresent() ? AuthenticationResult.of(apiKey) : byAccessToken(token);
+    AuthenticationResult authenticationResult =
+        apiKey.isPresent() ? AuthenticationResult.of(apiKey) : byAccessToken(token);
     if (authenticationResult instanceof AuthenticationResult.Unauthenticated) {
       refused("An invalid, expired or revoked API key or token", request);
     }
@@ -189,10 +199,12 @@ public class AuthenticationService {
               Optional<Identity> screen = screen(user, password);
               return screen.isPresent() ? screen : person(user, password);
             });
-    if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity screen) && screen.isScreen()) {
+    if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity screen)
+        && screen.isScreen()) {
       SessionCookies.SCREEN.write(request, response, password, COOKIE_LIFE);
       events.signedIn(screen, request.getRemoteAddr());
-    } else if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity person)) {
+    } else if (authenticationResult
+        instanceof AuthenticationResult.Authenticated(Identity person)) {
       begin(person, request, response);
       identityResolver.recordSignIn(person.name());
       events.signedIn(person, request.getRemoteAddr());
@@ -248,11 +260,15 @@ public class AuthenticationService {
     }
   }
 
-  private <E extends Exception> AuthenticationResult throttled(String user, String address, LoginThrottle.CredentialCheck<E> credentialCheck)
-      throws E {
-    AuthenticationResult authenticationResult = loginThrottle.attempt(user, address, credentialCheck);
+  private <E extends Exception> AuthenticationResult throttled(
+      String user, String address, LoginThrottle.CredentialCheck<E> credentialCheck) throws E {
+    AuthenticationResult authenticationResult =
+        loginThrottle.attempt(user, address, credentialCheck);
     return switch (authenticationResult) {
-      case AuthenticationResult.Authenticated(Identity who) -> identityResolver.isPasswordExpired(who) ? new AuthenticationResult.Expired() : authenticationResult;
+      case AuthenticationResult.Authenticated(Identity who) ->
+          identityResolver.isPasswordExpired(who)
+              ? new AuthenticationResult.Expired()
+              : authenticationResult;
       case AuthenticationResult.Unauthenticated _ -> {
         events.wrongPassword(user, address);
         yield authenticationResult;

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.access.api.SessionClient;
-import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.SessionRenewal;
+import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.SessionClient;
+import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.TokenSigningKeys;
@@ -40,7 +40,11 @@ public class BrowserSessions {
 
   @Inject
   public BrowserSessions(
-      IdentityResolver identityResolver, SessionService sessionService, TokenSigningKeys keys, IdGenerator idGenerator, Time time) {
+      IdentityResolver identityResolver,
+      SessionService sessionService,
+      TokenSigningKeys keys,
+      IdGenerator idGenerator,
+      Time time) {
     this.identityResolver = identityResolver;
     this.sessionService = sessionService;
     this.tokens = new AccessTokens(keys, idGenerator, time);
@@ -80,7 +84,8 @@ public class BrowserSessions {
       String refresh, HttpServletRequest request, HttpServletResponse response) {
     return switch (sessionService.renew(refresh, BrowserNames.client(request))) {
       case SessionRenewal.Renewed on -> continueSession(on, request, response);
-      case SessionRenewal.DatabaseUnavailable _ -> continueWithoutDatabase(refresh, request, response);
+      case SessionRenewal.DatabaseUnavailable _ ->
+          continueWithoutDatabase(refresh, request, response);
       case SessionRenewal.Refused _ -> Optional.empty();
     };
   }
@@ -95,7 +100,9 @@ public class BrowserSessions {
         .read(request)
         .flatMap(tokens::verifyAllowingExpired)
         .filter(shown -> shown.renewal().equals(SessionRenewal.digest(refresh)))
-        .flatMap(shown -> continueSession(new SessionRenewal.Renewed(shown.session(), refresh), request, response));
+        .flatMap(shown ->
+            continueSession(
+                new SessionRenewal.Renewed(shown.session(), refresh), request, response));
   }
 
   private Optional<Identity> continueSession(
@@ -108,7 +115,9 @@ public class BrowserSessions {
   private Optional<Identity> current(Session session) {
     return sessionService.isRevoked(session.id())
         ? Optional.empty()
-        : identityResolver.current(session.person(), session.stamp()).map(who -> who.withSession(session));
+        : identityResolver
+            .current(session.person(), session.stamp())
+            .map(who -> who.withSession(session));
   }
 
   /** Begins a session and sets its cookies. */
@@ -128,7 +137,8 @@ public class BrowserSessions {
       HttpServletRequest request,
       HttpServletResponse response) {
     SessionClient client = BrowserNames.client(request);
-    write(sessionService.beginExternal(person, life, oidcSession, client), person, request, response);
+    write(
+        sessionService.beginExternal(person, life, oidcSession, client), person, request, response);
   }
 
   private void write(
@@ -137,7 +147,8 @@ public class BrowserSessions {
       HttpServletRequest request,
       HttpServletResponse response) {
     Duration left = Duration.between(time.now(), on.session().ends());
-    String access = tokens.issue(new AccessTokens.Payload(on.session(), on.digest()), Groups.of(person));
+    String access =
+        tokens.issue(new AccessTokens.Payload(on.session(), on.digest()), Groups.of(person));
     SessionCookies.ACCESS.write(request, response, access, left);
     SessionCookies.REFRESH.write(request, response, on.refreshToken(), left);
   }

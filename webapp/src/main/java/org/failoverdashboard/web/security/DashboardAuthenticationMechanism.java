@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.web.problem.Problem;
-import org.failoverdashboard.web.problem.ProblemWriter;
 import org.failoverdashboard.web.problem.ProblemFactory;
+import org.failoverdashboard.web.problem.ProblemWriter;
 import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,8 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
     }
     return switch (authenticationService.identify(request, response)) {
       case AuthenticationResult.Authenticated(Identity who) ->
-          context.notifyContainerAboutLogin(RequestIdentity.attach(who, request), Set.of(SIGNED_IN));
+          context.notifyContainerAboutLogin(
+              RequestIdentity.attach(who, request), Set.of(SIGNED_IN));
       case AuthenticationResult.Throttled throttled -> {
         response.setHeader("Retry-After", Long.toString(throttled.seconds()));
         yield refuse(
@@ -94,7 +95,8 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
         "Rejected a cross-site request from " + address);
   }
 
-  private AuthenticationStatus requestCredentials(HttpServletRequest request, HttpServletResponse response) {
+  private AuthenticationStatus requestCredentials(
+      HttpServletRequest request, HttpServletResponse response) {
     if (isPage(request)) {
       return redirect(request, response);
     }

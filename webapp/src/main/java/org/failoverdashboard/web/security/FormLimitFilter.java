@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.web.problem.Problem;
-import org.failoverdashboard.web.problem.ProblemWriter;
 import org.failoverdashboard.web.problem.ProblemFactory;
+import org.failoverdashboard.web.problem.ProblemWriter;
 
 /**
  * Limits the size of form submissions and the number that are read concurrently. The container
@@ -89,9 +89,11 @@ public class FormLimitFilter extends HttpFilter {
   }
 
   private static Optional<Problem> read(
-      HttpServletRequest request, ConcurrencyLimiter concurrencyLimiter, String sender) throws IOException {
+      HttpServletRequest request, ConcurrencyLimiter concurrencyLimiter, String sender)
+      throws IOException {
     if (!concurrencyLimiter.tryAcquire(sender)) {
-      return Optional.of(ProblemFactory.tooMany("Too many form submissions are in progress. Try again."));
+      return Optional.of(
+          ProblemFactory.tooMany("Too many form submissions are in progress. Try again."));
     }
     try {
       if (request.getCharacterEncoding() == null) {

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.jspecify.annotations.Nullable;
 
@@ -120,19 +120,23 @@ final class LoginThrottle {
    * @throws LdapUnavailableException if the check throws it
    * @throws E if the check throws it; the attempt is not counted
    */
-  <E extends Exception> AuthenticationResult attempt(String name, String address, CredentialCheck<E> credentialCheck) throws E {
+  <E extends Exception> AuthenticationResult attempt(
+      String name, String address, CredentialCheck<E> credentialCheck) throws E {
     List<Counter> counters = counters(name, address);
     Lock turn = turns.get(counters.getFirst().key(), _ -> new ReentrantLock());
     turn.lock();
     try {
       Duration wait = begin(counters);
-      return wait.isPositive() ? new AuthenticationResult.Throttled(wait) : checkAndCount(counters, credentialCheck);
+      return wait.isPositive()
+          ? new AuthenticationResult.Throttled(wait)
+          : checkAndCount(counters, credentialCheck);
     } finally {
       turn.unlock();
     }
   }
 
-  private <E extends Exception> AuthenticationResult checkAndCount(List<Counter> counters, CredentialCheck<E> credentialCheck) throws E {
+  private <E extends Exception> AuthenticationResult checkAndCount(
+      List<Counter> counters, CredentialCheck<E> credentialCheck) throws E {
     try {
       Optional<Identity> who = credentialCheck.verify();
       counters.forEach(counter -> reset(counter.apart().key()));

@@ -49,8 +49,8 @@ public class MicroProfileJwtVerifier {
   /**
    * Checks the signature, issuer, audience, expiry and age of a token.
    *
-   * @param token must have passed {@link AccessTokens}: Liberty logs a token with a bad signature in
-   *     full, and fetches the keys again for every unknown key id
+   * @param token must have passed {@link AccessTokens}: Liberty logs a token with a bad signature
+   *     in full, and fetches the keys again for every unknown key id
    */
   Result verify(String token) {
     try {

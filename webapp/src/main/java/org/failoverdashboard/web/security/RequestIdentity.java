@@ -38,6 +38,8 @@ public final class RequestIdentity {
 
   /** Returns the identity as of authentication, or empty if the container created the principal. */
   public static Optional<Identity> fromPrincipal(@Nullable Principal principal) {
-    return principal instanceof IdentityPrincipal identityPrincipal ? Optional.of(identityPrincipal.who) : Optional.empty();
+    return principal instanceof IdentityPrincipal identityPrincipal
+        ? Optional.of(identityPrincipal.who)
+        : Optional.empty();
   }
 }

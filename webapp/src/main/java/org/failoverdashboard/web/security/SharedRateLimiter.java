@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 
 /**
  * Applies one request rate limit across all instances. Requests never wait for Redis: each instance

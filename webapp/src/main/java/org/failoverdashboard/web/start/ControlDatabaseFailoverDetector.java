@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
 public class ControlDatabaseFailoverDetector {
-  private static final Logger LOG = System.getLogger(ControlDatabaseFailoverDetector.class.getName());
+  private static final Logger LOG =
+      System.getLogger(ControlDatabaseFailoverDetector.class.getName());
 
   /**
    * Reads the timeline from the WAL file name, which needs no privilege but works only on a

@@ -17,12 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -271,7 +271,8 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
   private static Optional<Sheet> headed(List<CsvRow> rows) {
     for (int i = 0; i < Math.min(rows.size(), LONGEST_TITLE); i++) {
-      List<Optional<ServerListColumn>> headers = rows.get(i).cells().stream().map(ServerListColumn::of).toList();
+      List<Optional<ServerListColumn>> headers =
+          rows.get(i).cells().stream().map(ServerListColumn::of).toList();
       if (headers.contains(Optional.of(ServerListColumn.CLUSTER))
           && (headers.contains(Optional.of(ServerListColumn.HOST))
               || headers.contains(Optional.of(ServerListColumn.NODE)))) {
@@ -297,7 +298,8 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       if (column == null && !header.isEmpty()) {
         wrong.add(
             new Violation(
-                header, line + "is not a known column; valid columns: " + ServerListColumn.known()));
+                header,
+                line + "is not a known column; valid columns: " + ServerListColumn.known()));
       } else if (column != null
           && columns.putIfAbsent(column, i) != null
           && column != ServerListColumn.REMARK) {
@@ -402,7 +404,8 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       Double longitude = degrees(ServerListColumn.LONGITUDE);
       return latitude == null && longitude == null
           ? Optional.empty()
-          : Optional.of(new RegionForm(name(ServerListColumn.REGION), null, latitude, longitude, null, null));
+          : Optional.of(
+              new RegionForm(name(ServerListColumn.REGION), null, latitude, longitude, null, null));
     }
 
     /**
@@ -412,7 +415,8 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     private NodeForm node() {
       String named = name(ServerListColumn.NODE);
       boolean isHost = named != null && named.matches(".*[.:].*");
-      String host = text(ServerListColumn.HOST) == null && isHost ? named : text(ServerListColumn.HOST);
+      String host =
+          text(ServerListColumn.HOST) == null && isHost ? named : text(ServerListColumn.HOST);
       String called = named == null ? host : named;
       if (called == null) {
         wrong(ServerListColumn.HOST, "is missing");

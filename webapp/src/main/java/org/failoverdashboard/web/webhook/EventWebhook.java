@@ -13,8 +13,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
-import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
+import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.web.rest.EventItem;
 import org.jspecify.annotations.Nullable;
 

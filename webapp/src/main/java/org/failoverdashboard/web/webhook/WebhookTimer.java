@@ -21,10 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.events.EventSubscriptions;
 
 /** Periodically delivers selected events to the webhook, if one is configured. */
 @Singleton
@@ -69,7 +69,8 @@ public class WebhookTimer {
 
   @PostConstruct
   void start() {
-    SSLContext tls = TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
+    SSLContext tls =
+        TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     webhook = address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, json));
     if (webhook.isPresent()) {
       timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("webhook", false));

@@ -38,6 +38,8 @@ public record ConfigurationDocument(
    */
   public InventoryEdit.Import toEdit(boolean prune, ChannelService channelService) {
     return new InventoryEdit.Import(
-        inventory(), prune, alerting == null ? null : channelService.prepareImport(alerting, prune));
+        inventory(),
+        prune,
+        alerting == null ? null : channelService.prepareImport(alerting, prune));
   }
 }

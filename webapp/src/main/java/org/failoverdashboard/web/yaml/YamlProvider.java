@@ -17,7 +17,8 @@ import java.lang.reflect.Type;
 @Provider
 @Consumes({YamlProvider.YAML, "application/x-yaml", "text/yaml"})
 @Produces(YamlProvider.YAML)
-public class YamlProvider implements MessageBodyReader<ConfigurationDocument>, MessageBodyWriter<ConfigurationDocument> {
+public class YamlProvider
+    implements MessageBodyReader<ConfigurationDocument>, MessageBodyWriter<ConfigurationDocument> {
   public static final String YAML = "application/yaml";
 
   @Override

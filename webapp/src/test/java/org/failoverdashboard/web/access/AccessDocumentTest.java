@@ -51,7 +51,9 @@ class AccessDocumentTest {
                 "### " + title + "\n",
                 "| operation | viewer | operator | admin | auditor | per-cluster role |",
                 "|---|---|---|---|---|---|"),
-            PermissionTable.all().stream().filter(row -> row.way() == entryPointType).map(AccessDocumentTest::row))
+            PermissionTable.all().stream()
+                .filter(row -> row.way() == entryPointType)
+                .map(AccessDocumentTest::row))
         .collect(Collectors.joining("\n", "", "\n"));
   }
 

@@ -173,7 +173,8 @@ final class AttacksIT {
 
   private int imported(String type, String document) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(dashboardServer.uri() + "/api/v1/inventory/import?dry_run=true"))
+        HttpRequest.newBuilder(
+                URI.create(dashboardServer.uri() + "/api/v1/inventory/import?dry_run=true"))
             .header("Authorization", Objects.requireNonNull(admin.authorization()))
             .header("Content-Type", type)
             .POST(BodyPublishers.ofString(document))
@@ -217,7 +218,8 @@ final class AttacksIT {
                 .header("Authorization", Objects.requireNonNull(admin.authorization()))
                 .header("Origin", "https://elsewhere.example")
                 .buildAsync(
-                    URI.create(dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"),
+                    URI.create(
+                        dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"),
                     new WebSocket.Listener() {})
                 .get(20, TimeUnit.SECONDS))
         .hasMessageContaining("WebSocketHandshakeException");

@@ -7,9 +7,9 @@ import static org.failoverdashboard.web.access.Authorizer.AccessDecision.HIDDEN;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.web.access.Authorizer.AccessDecision;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,11 @@ class AuthorizerTest {
   }
 
   private static void assertVerdicts(
-      AccessRule row, RoleGrant there, AccessDecision onIt, AccessDecision onAnother, AccessDecision onNone) {
+      AccessRule row,
+      RoleGrant there,
+      AccessDecision onIt,
+      AccessDecision onAnother,
+      AccessDecision onNone) {
     assertThat(verdict(row, "orders", there)).as(row.name() + " on its cluster").isEqualTo(onIt);
     assertThat(verdict(row, "catalog", there)).as(row.name() + " on another").isEqualTo(onAnother);
     assertThat(verdict(row, null, there)).as(row.name() + " on none").isEqualTo(onNone);
@@ -82,7 +86,8 @@ class AuthorizerTest {
     assertThat(Authorizer.decide(admin, Optional.empty(), null)).isEqualTo(AccessDecision.UNKNOWN);
   }
 
-  private static AccessDecision verdict(AccessRule row, @Nullable String cluster, RoleGrant... grants) {
+  private static AccessDecision verdict(
+      AccessRule row, @Nullable String cluster, RoleGrant... grants) {
     Identity who = Identity.person("jane", List.of(grants), false, 0);
     return Authorizer.decide(who, Optional.of(row), cluster);
   }

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.web.access.AccessRule.RoleScope;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
+import org.failoverdashboard.web.access.AccessRule.RoleScope;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -184,7 +184,10 @@ final class OneClusterIT {
 
   private static List<AccessRule> parts(EntryPointType entryPointType) {
     return PermissionTable.all().stream()
-        .filter(row -> row.way() == entryPointType && row.reach() == RoleScope.PART && !row.name().contains("{}"))
+        .filter(row ->
+            row.way() == entryPointType
+                && row.reach() == RoleScope.PART
+                && !row.name().contains("{}"))
         .toList();
   }
 

@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
-import org.failoverdashboard.web.live.LiveEndpointConfig;
 import org.failoverdashboard.web.live.LiveEndpoint;
+import org.failoverdashboard.web.live.LiveEndpointConfig;
 import org.junit.jupiter.api.Test;
 
 /** Every entry point has a row in the permission table, and every row has an entry point. */

@@ -19,7 +19,8 @@ class PrincipalChainTest {
   void alsoWhereTheKeyWasMadeByAnotherKey() {
     List<ApiKey> all = List.of(key("deploy", "maker"), key("maker", "ann"), key("ann", "maker"));
 
-    assertThat(PrincipalChain.behind("deploy", all)).containsExactlyInAnyOrder("deploy", "maker", "ann");
+    assertThat(PrincipalChain.behind("deploy", all))
+        .containsExactlyInAnyOrder("deploy", "maker", "ann");
   }
 
   @Test

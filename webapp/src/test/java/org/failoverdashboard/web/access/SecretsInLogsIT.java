@@ -64,7 +64,10 @@ final class SecretsInLogsIT {
     try {
       dashboardServer.awaitReady();
       searched(dashboardServer, directory);
-      assertThat(DashboardClient.of(dashboardServer).get("/api/v1/events?limit=1000").findValuesAsText("id"))
+      assertThat(
+              DashboardClient.of(dashboardServer)
+                  .get("/api/v1/events?limit=1000")
+                  .findValuesAsText("id"))
           .contains(eventOfALine(directory));
     } finally {
       dashboardServer.kill();

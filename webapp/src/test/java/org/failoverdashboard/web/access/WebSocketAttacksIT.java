@@ -63,7 +63,8 @@ final class WebSocketAttacksIT {
         .newWebSocketBuilder()
         .header("Authorization", Objects.requireNonNull(viewer.authorization()))
         .buildAsync(
-            URI.create(dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"), listening)
+            URI.create(dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"),
+            listening)
         .get(20, TimeUnit.SECONDS)
         .sendText("", false)
         .get(20, TimeUnit.SECONDS);

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.Test;
 
 class RegionMoveFinderTest {
@@ -34,7 +34,8 @@ class RegionMoveFinderTest {
   private final RegionMoveFinder regionMoveFinder =
       new RegionMoveFinder(
           fake(
-              RegionMoveService.class, Map.of("moves", List.of(HOME, EMPTIED), "move", Optional.empty())),
+              RegionMoveService.class,
+              Map.of("moves", List.of(HOME, EMPTIED), "move", Optional.empty())),
           fake(
               IncidentService.class,
               Map.of(
@@ -48,7 +49,9 @@ class RegionMoveFinderTest {
   void lossesStandAmongOrdersForNobodyWhoDidNotAskForThem() {
     assertThat(regionMoveFinder.newest(null)).containsExactly(HOME, EMPTIED);
     assertThat(regionMoveFinder.newest("EVACUATE")).containsExactly(EMPTIED);
-    assertThat(regionMoveFinder.newest("LOSS")).extracting(RegionMove::kind).containsExactly(Kind.LOSS);
+    assertThat(regionMoveFinder.newest("LOSS"))
+        .extracting(RegionMove::kind)
+        .containsExactly(Kind.LOSS);
     assertThatThrownBy(() -> regionMoveFinder.newest("loss"))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("must be EVACUATE, RETURN or LOSS, or be left out, was loss");

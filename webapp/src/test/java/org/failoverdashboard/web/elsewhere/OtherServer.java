@@ -120,7 +120,11 @@ public final class OtherServer implements AutoCloseable {
             "WLP_USER_DIR", directory.toString(),
             "WLP_OUTPUT_DIR", directory.resolve("output").toString());
     return ChildProcess.start(
-        new ProcessUser.CurrentOsUser(), command, environment, directory, directory.resolve("liberty.log"));
+        new ProcessUser.CurrentOsUser(),
+        command,
+        environment,
+        directory,
+        directory.resolve("liberty.log"));
   }
 
   private Optional<OtherServer> asksWho() {

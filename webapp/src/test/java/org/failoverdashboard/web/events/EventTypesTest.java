@@ -37,7 +37,14 @@ class EventTypesTest {
 
   private static final List<String> MODULES =
       List.of(
-          "common", "access", "regions", "monitoring", "failover-core", "failover", "history", "alerting");
+          "common",
+          "access",
+          "regions",
+          "monitoring",
+          "failover-core",
+          "failover",
+          "history",
+          "alerting");
 
   @Test
   void everyTypeThatCanBeWrittenHasASample() throws IOException {

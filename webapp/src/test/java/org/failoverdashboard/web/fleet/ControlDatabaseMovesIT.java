@@ -11,14 +11,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.LibertySettings;
-import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.LibertySettings;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,7 +90,8 @@ final class ControlDatabaseMovesIT {
   }
 
   /** Without a Redis, which no decision reads. */
-  private LibertyServer observer(FleetControlDatabase database, InstallationSecrets secrets, int port) {
+  private LibertyServer observer(
+      FleetControlDatabase database, InstallationSecrets secrets, int port) {
     Map<String, String> environment = new HashMap<>(database.environment());
     environment.put("FAILOVER_OBSERVER", "one");
     environment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());

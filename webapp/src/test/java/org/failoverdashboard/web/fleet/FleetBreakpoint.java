@@ -37,7 +37,8 @@ final class FleetBreakpoint implements AutoCloseable {
     return before(database, "failover", "new.state = 'COMPLETED'");
   }
 
-  private static FleetBreakpoint before(FleetControlDatabase database, String table, String condition) {
+  private static FleetBreakpoint before(
+      FleetControlDatabase database, String table, String condition) {
     database.execute(
         FleetControlDatabase.NAME,
         """

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.common.time.Time;
 
 /** Gives tests direct access to the fleet's control database, bypassing the proxies. */
 final class FleetControlDatabase implements AutoCloseable {

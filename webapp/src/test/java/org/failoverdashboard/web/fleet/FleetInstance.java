@@ -10,18 +10,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.page.Chromium;
 import org.failoverdashboard.web.page.BrowserProfile;
+import org.failoverdashboard.web.page.Chromium;
 
 /** One instance of the test fleet, with its own Liberty server and network links. */
 final class FleetInstance implements AutoCloseable {

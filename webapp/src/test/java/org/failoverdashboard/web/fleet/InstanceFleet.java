@@ -13,21 +13,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.control.LabControlServer;
-import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.Programs;
 
 /**
@@ -47,7 +47,8 @@ final class InstanceFleet {
   private final Time time = new SystemTime();
   private final Await await = new Await(time);
   private final InstallationSecrets secrets = InstallationSecrets.in(directory);
-  private final FleetControlDatabase database = FleetControlDatabase.start(directory, secrets, time);
+  private final FleetControlDatabase database =
+      FleetControlDatabase.start(directory, secrets, time);
   private final RedisServer redis;
   private final LabCluster orders;
   private final LabControlServer control;

@@ -85,7 +85,8 @@ final class LeaderDiesInMoveIT extends FleetTestBase {
   private void holdWhatIsOrdered(boolean held) {
     fleet
         .database()
-        .execute(FleetControlDatabase.NAME, "alter table region_move alter held set default " + held);
+        .execute(
+            FleetControlDatabase.NAME, "alter table region_move alter held set default " + held);
   }
 
   private static void assertDone(Page page) {

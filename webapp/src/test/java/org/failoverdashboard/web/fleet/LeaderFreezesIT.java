@@ -70,7 +70,8 @@ final class LeaderFreezesIT extends FleetTestBase {
   }
 
   private long freezeAt(String step, FleetInstance leader, LabNode killed) {
-    try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforeStep(fleet.database(), step, leader.name())) {
+    try (FleetBreakpoint fleetBreakpoint =
+        FleetBreakpoint.beforeStep(fleet.database(), step, leader.name())) {
       killed.server().killHost();
       await.until("the leader in the middle of a failover", fleetBreakpoint::held);
       leader.liberty().pause();

@@ -49,7 +49,8 @@ final class ObserversComeAndGoIT extends FleetTestBase {
             .findFirst()
             .orElseThrow();
     fleet.observersBut(leader).forEach(it -> it.network().toDatabase().fault(LinkFault.CUT));
-    try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
+    try (FleetBreakpoint fleetBreakpoint =
+        FleetBreakpoint.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
       String order = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
       leader.client().send("POST", "/api/v1/clusters/orders/switchover", order);
       await.until("the leader about to take the writers away", fleetBreakpoint::held);

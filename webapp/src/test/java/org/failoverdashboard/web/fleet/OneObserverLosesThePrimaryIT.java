@@ -50,7 +50,8 @@ final class OneObserverLosesThePrimaryIT extends FleetTestBase {
         "no failover",
         LONG_ENOUGH,
         () -> fleet.database().failovers(InstanceFleet.ORDERS).equals(failovers));
-    assertThat(fleet.leader().status(InstanceFleet.ORDERS).path("diagnosis").path("evidence").asText())
+    assertThat(
+            fleet.leader().status(InstanceFleet.ORDERS).path("diagnosis").path("evidence").asText())
         .contains("still replicating to");
   }
 

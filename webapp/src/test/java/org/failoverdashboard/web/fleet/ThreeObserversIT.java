@@ -62,7 +62,8 @@ final class ThreeObserversIT extends FleetTestBase {
       await.until("the snapshot", () -> !pushRecorder.of("snapshot").isEmpty());
 
       one.fault(primary, LinkFault.SILENT);
-      await.until("what " + one + " sees", () -> pushRecorder.told(one.name(), "PRIMARY_UNREACHABLE"));
+      await.until(
+          "what " + one + " sees", () -> pushRecorder.told(one.name(), "PRIMARY_UNREACHABLE"));
       int told = pushRecorder.of("observers").size() + pushRecorder.of("sees").size();
       await.always(
           "the other's own view stays",

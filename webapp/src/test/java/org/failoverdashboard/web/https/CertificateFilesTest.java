@@ -122,7 +122,9 @@ class CertificateFilesTest {
   }
 
   private void refused(String why) {
-    assertThatThrownBy(files::updateKeyStore).isInstanceOf(IOException.class).hasMessageContaining(why);
+    assertThatThrownBy(files::updateKeyStore)
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(why);
   }
 
   private void lay(Path file, String name) throws IOException {

@@ -19,10 +19,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,7 +81,9 @@ final class EncryptedIT {
       await().until("the control database is away", () -> ready() == 503);
       assertThat(over("/health/ready").body()).contains("control_database");
     } finally {
-      installation.database().enableTls(authority.sign("right-again", "dns:localhost", "ip:127.0.0.1"));
+      installation
+          .database()
+          .enableTls(authority.sign("right-again", "dns:localhost", "ip:127.0.0.1"));
     }
 
     await().until("the control database is back", () -> ready() == 200);

@@ -19,26 +19,26 @@ import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.ApiKeyForm;
 import org.failoverdashboard.access.api.ApiKeyService;
-import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.IdentityResolver;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.time.Time;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.junit5.ArquillianExtension;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
@@ -301,7 +301,8 @@ class ContainerIT {
 
   @Test
   void anApiKeyIsAcceptedAsABearerCredential() throws Exception {
-    var key = apiKeyService.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
+    var key =
+        apiKeyService.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
 
     assertThat(new Visitor(port).me(key.secret()).body()).contains("\"name\":\"pipeline\"");
   }

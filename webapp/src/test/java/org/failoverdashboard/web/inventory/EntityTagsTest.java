@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.web.problem.VersionRequiredException;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +22,11 @@ class EntityTagsTest {
 
   @Test
   void noTagIsNotTheSameAsAnUnreadableOne() {
-    assertThatThrownBy(() -> EntityTags.parseIfMatch(null)).isInstanceOf(VersionRequiredException.class);
+    assertThatThrownBy(() -> EntityTags.parseIfMatch(null))
+        .isInstanceOf(VersionRequiredException.class);
     for (String unreadable : List.of("seven", "\"7\", seven", "7-", ",")) {
-      assertThatThrownBy(() -> EntityTags.parseIfMatch(unreadable)).isInstanceOf(InvalidInputException.class);
+      assertThatThrownBy(() -> EntityTags.parseIfMatch(unreadable))
+          .isInstanceOf(InvalidInputException.class);
     }
   }
 }

@@ -138,7 +138,8 @@ class VerdictTest {
   }
 
   private static boolean within(NodeView node, String lag) {
-    return RoutingDecision.of(orders(3, primary(), node), node, TrafficType.REPLICA, MaxLag.parse(lag).get())
+    return RoutingDecision.of(
+            orders(3, primary(), node), node, TrafficType.REPLICA, MaxLag.parse(lag).get())
         .usable();
   }
 

@@ -29,10 +29,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.access.api.GroupRoleMapping;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 
 /**

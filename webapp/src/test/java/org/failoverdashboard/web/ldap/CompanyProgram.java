@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.fixtures.TempDirectories;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 

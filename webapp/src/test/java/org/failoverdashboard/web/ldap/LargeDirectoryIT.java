@@ -52,7 +52,8 @@ final class LargeDirectoryIT {
   @Test
   void everybodyHasTheRightsOfTheDivisionAtOnce(@TempDir Path directory) throws Exception {
     try (OpenLdap people = OpenLdap.start(directory, entries())) {
-      DashboardServer dashboardServer = CompanyProgram.started(directory.resolve("program"), people.environment());
+      DashboardServer dashboardServer =
+          CompanyProgram.started(directory.resolve("program"), people.environment());
       try {
         measure(dashboardServer);
       } finally {

@@ -28,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests LDAP sign-in against a running server. {@code OidcConfigurationIT} covers the page in a browser. */
+/**
+ * Tests LDAP sign-in against a running server. {@code OidcConfigurationIT} covers the page in a
+ * browser.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class LdapIT {

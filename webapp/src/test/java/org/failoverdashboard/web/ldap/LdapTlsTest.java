@@ -11,9 +11,9 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.web.company.TlsSocketFactories;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,7 +82,8 @@ final class LdapTlsTest {
             CompanyDirectory.start(authority.sign("next-" + ldapTlsMode, "dns:localhost"))) {
       HostPort first = new HostPort("localhost", stopped.getLocalPort());
       LdapDirectory directory =
-          directory(company.settings(first, ldapTlsMode, CompanyDirectory.LOOKUP_PASSWORD), authority);
+          directory(
+              company.settings(first, ldapTlsMode, CompanyDirectory.LOOKUP_PASSWORD), authority);
 
       assertTimeoutPreemptively(
           Duration.ofSeconds(5),

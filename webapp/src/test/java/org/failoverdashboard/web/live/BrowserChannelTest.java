@@ -70,13 +70,15 @@ class BrowserChannelTest {
 
   @Test
   void whatTwoBrowsersGetTogetherIsPutTogetherOnce() {
-    List<WebSocketFrame> frames = List.of(WebSocketFrame.of(message("orders", 1)), WebSocketFrame.of(message("catalog", 2)));
+    List<WebSocketFrame> frames =
+        List.of(WebSocketFrame.of(message("orders", 1)), WebSocketFrame.of(message("catalog", 2)));
 
     WebSocketFrame together = WebSocketFrame.takeTogether(new ArrayDeque<>(frames));
 
     assertThat(together.messages()).hasSize(2);
     assertThat(WebSocketFrame.takeTogether(new ArrayDeque<>(frames))).isSameAs(together);
-    assertThat(WebSocketFrame.takeTogether(new ArrayDeque<>(frames.subList(0, 1)))).isSameAs(frames.get(0));
+    assertThat(WebSocketFrame.takeTogether(new ArrayDeque<>(frames.subList(0, 1))))
+        .isSameAs(frames.get(0));
   }
 
   @Test
@@ -141,7 +143,8 @@ class BrowserChannelTest {
   }
 
   private static SerializedPush longMessage(String key, long seq) {
-    return new SerializedPush(key, seq, key + "x".repeat(WebSocketFrame.LONGEST / 2 - 100), 0, Audience.EVERYBODY);
+    return new SerializedPush(
+        key, seq, key + "x".repeat(WebSocketFrame.LONGEST / 2 - 100), 0, Audience.EVERYBODY);
   }
 
   @Test

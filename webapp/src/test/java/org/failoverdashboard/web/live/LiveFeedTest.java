@@ -15,20 +15,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.json.JsonMapperProducer;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -91,7 +91,8 @@ class LiveFeedTest {
     FakeWire browser = join(null);
     Instant at = time.now().minusSeconds(7);
 
-    feed.accept(new Change.ViewChanged(new UpdateThrottle.Due(orders(1, primary()), at, time.nanoTime())));
+    feed.accept(
+        new Change.ViewChanged(new UpdateThrottle.Due(orders(1, primary()), at, time.nanoTime())));
     feed.flush();
 
     assertThat(Instant.parse(read(browser, 1).get("at").asText())).isEqualTo(at);
@@ -326,7 +327,8 @@ class LiveFeedTest {
   void aBrowserThatReadsAgainAfterTooMuchGetsTheNewestState() {
     FakeWire wire = FakeWire.slow();
     BrowserChannel channel =
-        new BrowserChannel(wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 2), new Deaf());
+        new BrowserChannel(
+            wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 2), new Deaf());
     feed.accept(new Change.Joined(channel, null));
     feed.flush();
     for (int i = 0; i < 4; i++) {
@@ -389,7 +391,8 @@ class LiveFeedTest {
   void whoLeftIsNotSentToAnyMore() {
     FakeWire wire = FakeWire.fast();
     BrowserChannel channel =
-        new BrowserChannel(wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), new Deaf());
+        new BrowserChannel(
+            wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), new Deaf());
     feed.accept(new Change.Joined(channel, null));
     feed.flush();
 
@@ -483,7 +486,8 @@ class LiveFeedTest {
     FakeWire wire = FakeWire.fast();
     feed.accept(
         new Change.Joined(
-            new BrowserChannel(wire, visibleClusters, new BrowserChannel.Room(3, 100), new Deaf()), seen));
+            new BrowserChannel(wire, visibleClusters, new BrowserChannel.Room(3, 100), new Deaf()),
+            seen));
     feed.flush();
     return wire;
   }

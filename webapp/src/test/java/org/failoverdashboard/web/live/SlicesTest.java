@@ -9,8 +9,8 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.live.PushMessage.Slice;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
+import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.junit.jupiter.api.Test;
 
 class SlicesTest {

@@ -22,7 +22,9 @@ class UpdateThrottleTest {
   void theFirstViewOfAClusterGoesAtOnce() {
     changed(at(1_000), 0);
 
-    assertThat(updateThrottle.due(0)).extracting(UpdateThrottle.Due::view).containsExactly(at(1_000));
+    assertThat(updateThrottle.due(0))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(at(1_000));
   }
 
   @Test
@@ -33,7 +35,9 @@ class UpdateThrottleTest {
 
     assertThat(updateThrottle.due(500 * MS)).isEmpty();
     assertThat(updateThrottle.numbersWait()).isTrue();
-    assertThat(updateThrottle.numbers(10)).extracting(UpdateThrottle.Due::view).containsExactly(at(3_000));
+    assertThat(updateThrottle.numbers(10))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(at(3_000));
     assertThat(updateThrottle.numbersWait()).isFalse();
   }
 
@@ -45,7 +49,9 @@ class UpdateThrottleTest {
     }
     changed(cluster(0, 3_000), 20 * MS);
 
-    assertThat(updateThrottle.numbers(1)).extracting(UpdateThrottle.Due::view).containsExactly(cluster(0, 3_000));
+    assertThat(updateThrottle.numbers(1))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(cluster(0, 3_000));
     assertThat(updateThrottle.numbers(2))
         .extracting(UpdateThrottle.Due::view)
         .containsExactly(cluster(1, 2_000), cluster(2, 2_000));
@@ -61,8 +67,12 @@ class UpdateThrottleTest {
     changed(cluster(0, 2_000), 20 * MS);
     changed(cluster(1, 1_000), 20 * MS);
 
-    assertThat(updateThrottle.due(20 * MS)).extracting(UpdateThrottle.Due::view).containsExactly(cluster(1, 1_000));
-    assertThat(updateThrottle.numbers(10)).extracting(UpdateThrottle.Due::view).containsExactly(cluster(0, 2_000));
+    assertThat(updateThrottle.due(20 * MS))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(cluster(1, 1_000));
+    assertThat(updateThrottle.numbers(10))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(cluster(0, 2_000));
   }
 
   @Test
@@ -73,7 +83,9 @@ class UpdateThrottleTest {
 
     assertThat(updateThrottle.due(99 * MS)).isEmpty();
     assertThat(updateThrottle.nextDue(20 * MS)).hasValue(80 * MS);
-    assertThat(updateThrottle.due(100 * MS)).extracting(UpdateThrottle.Due::view).containsExactly(saying("three"));
+    assertThat(updateThrottle.due(100 * MS))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(saying("three"));
     assertThat(updateThrottle.nextDue(100 * MS)).isEmpty();
   }
 
@@ -84,7 +96,9 @@ class UpdateThrottleTest {
 
     changed(down, 10 * MS);
 
-    assertThat(updateThrottle.due(10 * MS)).extracting(UpdateThrottle.Due::view).containsExactly(down);
+    assertThat(updateThrottle.due(10 * MS))
+        .extracting(UpdateThrottle.Due::view)
+        .containsExactly(down);
   }
 
   @Test

@@ -24,7 +24,8 @@ class DomainEventLoggerTest {
   void aLineLeadsToTheEventAndSaysWhatItHappenedTo() {
     UUID incident = new UUID(3, 4);
 
-    assertThat(DomainEventLogger.fields(event("cluster:orders", incident, Map.of("node", "orders-1"))))
+    assertThat(
+            DomainEventLogger.fields(event("cluster:orders", incident, Map.of("node", "orders-1"))))
         .containsOnly(
             Map.entry("event", ID.toString()),
             Map.entry("incident", incident.toString()),

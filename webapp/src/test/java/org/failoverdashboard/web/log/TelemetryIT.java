@@ -13,10 +13,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +56,8 @@ final class TelemetryIT {
     environment.put("FAILOVER_CONF", conf.toString());
     environment.put("FAILOVER_ALERTS_CA_FILE", "/no/such/file.pem");
     Time time = new SystemTime();
-    try (DashboardServer dashboardServer = DashboardServer.start(Programs.fresh(directory, environment), time)) {
+    try (DashboardServer dashboardServer =
+        DashboardServer.start(Programs.fresh(directory, environment), time)) {
       dashboardServer.awaitReady();
       new Await(time)
           .until(
@@ -65,7 +66,8 @@ final class TelemetryIT {
                   taken
                       .getOrDefault("/v1/logs", "")
                       .matches("(?s).*FAILOVER_ALERTS_CA_FILE is ignored.*NoSuchFileException.*"));
-      assertThat(DashboardClient.of(dashboardServer).get("/api/v1/errors").findValuesAsText("cause"))
+      assertThat(
+              DashboardClient.of(dashboardServer).get("/api/v1/errors").findValuesAsText("cause"))
           .contains("java.nio.file.NoSuchFileException");
     } finally {
       collector.stop(0);

@@ -55,7 +55,8 @@ class ClusterMetricsTest {
                   names.add(((Metadata) arguments[0]).getName());
                   return null;
                 });
-    ClusterMetrics.ofNode(registry, new ClusterMetrics.GaugeSource(cluster), cluster.nodes().getFirst());
+    ClusterMetrics.ofNode(
+        registry, new ClusterMetrics.GaugeSource(cluster), cluster.nodes().getFirst());
     return names;
   }
 

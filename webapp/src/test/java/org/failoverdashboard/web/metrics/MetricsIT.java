@@ -159,7 +159,8 @@ final class MetricsIT {
                 basic_auth: {username: admin, password: "%s"}
         """
             .formatted(
-                dashboardServer.uri().resolve("/sd/v1/prometheus?port=9188"), dashboardServer.adminPassword()));
+                dashboardServer.uri().resolve("/sd/v1/prometheus?port=9188"),
+                dashboardServer.adminPassword()));
 
     String found = promtool("check", "service-discovery", configuration.toString(), "postgres");
 
@@ -257,7 +258,9 @@ final class MetricsIT {
           .get(
               "https://127.0.0.1:" + dashboardServer.httpsPort() + "/metrics",
               RequestOptions.create()
-                  .setHeader("Authorization", Programs.basic("metrics", dashboardServer.metricsPassword())))
+                  .setHeader(
+                      "Authorization",
+                      Programs.basic("metrics", dashboardServer.metricsPassword())))
           .text();
     }
   }

@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 
@@ -25,7 +25,8 @@ final class Company implements AutoCloseable {
   private final CompanyDirectory people;
   private final Path directory;
 
-  private Company(DashboardServer dashboardServer, Keycloak keycloak, CompanyDirectory people, Path directory) {
+  private Company(
+      DashboardServer dashboardServer, Keycloak keycloak, CompanyDirectory people, Path directory) {
     this.people = people;
     this.dashboardServer = dashboardServer;
     this.keycloak = keycloak;
@@ -42,7 +43,8 @@ final class Company implements AutoCloseable {
     Keycloak keycloak =
         Keycloak.start(URI.create("http://127.0.0.1:" + http), directory, provider, time);
     try {
-      DashboardServer dashboardServer = program(directory, http, environment(provider, people), time);
+      DashboardServer dashboardServer =
+          program(directory, http, environment(provider, people), time);
       dashboardServer.awaitReady();
       keycloak.awaitReady();
       return new Company(dashboardServer, keycloak, people, directory);
@@ -64,7 +66,8 @@ final class Company implements AutoCloseable {
     return environment;
   }
 
-  static DashboardServer program(Path directory, int http, Map<String, String> environment, Time time) {
+  static DashboardServer program(
+      Path directory, int http, Map<String, String> environment, Time time) {
     return DashboardServer.start(
         new DashboardServerSettings(
             Programs.REPOSITORY,

@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * A real Keycloak, as the build unpacked it, with one realm and its database in memory. It is
@@ -112,7 +112,9 @@ final class Keycloak implements AutoCloseable {
             "--http-port=" + port,
             "--hostname=" + base));
     return new Keycloak(
-        ChildProcess.start(new ProcessUser.CurrentOsUser(), command, ENVIRONMENT, HOME, log), base, time);
+        ChildProcess.start(new ProcessUser.CurrentOsUser(), command, ENVIRONMENT, HOME, log),
+        base,
+        time);
   }
 
   private static void build(Path log, Time time) throws IOException, InterruptedException {

@@ -30,11 +30,11 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.ExternalUser;
+import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -118,7 +118,8 @@ final class OidcCodeExchangeTest {
   void aCodeThatTheProviderDoesNotTakeIsDenied() {
     fake.status = 400;
 
-    SignInRefusedException refused = catchThrowableOfType(SignInRefusedException.class, this::exchange);
+    SignInRefusedException refused =
+        catchThrowableOfType(SignInRefusedException.class, this::exchange);
 
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.DENIED);
     assertThat(refused.detail()).contains("invalid_grant").doesNotContain("who cares");
@@ -128,7 +129,8 @@ final class OidcCodeExchangeTest {
   void anUnreachableProviderIsReported() {
     fake.close();
 
-    SignInRefusedException refused = catchThrowableOfType(SignInRefusedException.class, this::exchange);
+    SignInRefusedException refused =
+        catchThrowableOfType(SignInRefusedException.class, this::exchange);
 
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
     assertThat(refused.detail()).contains(fake.place() + "/token is unavailable");
@@ -197,7 +199,9 @@ final class OidcCodeExchangeTest {
       OidcSettings settings = read.settings().orElseThrow();
       fake.idToken =
           fake.signed(
-              fake.claims(told(token, settings.scopes())).claim("nonce", oidcLoginState.nonce()).build());
+              fake.claims(told(token, settings.scopes()))
+                  .claim("nonce", oidcLoginState.nonce())
+                  .build());
       Map<String, Object> more = told(userInfo, settings.scopes());
       more.put("sub", "4711");
       fake.userInfo = JSON.writeValueAsString(more);
@@ -246,7 +250,8 @@ final class OidcCodeExchangeTest {
     fake.userInfo =
         "{\"sub\":\"4711\",\"preferred_username\":\"jane\",\"groups\":[\"dba\"],\"iss\":\"x\"}";
 
-    assertThat(new OidcClaimMapper(fake.settings()).toUser(exchange()).name()).isEqualTo("jane~company");
+    assertThat(new OidcClaimMapper(fake.settings()).toUser(exchange()).name())
+        .isEqualTo("jane~company");
 
     fake.userInfo = fake.userInfo.replace("4711", "somebody else");
     assertThat(claimed("preferred_username", null)).isEqualTo(SignInRefusal.NO_NAME);
@@ -274,7 +279,8 @@ final class OidcCodeExchangeTest {
     fake.idToken = fake.signed(good().claim("groups", null).build());
     fake.withoutUserInfo = status;
 
-    SignInRefusedException refused = catchThrowableOfType(SignInRefusedException.class, this::exchange);
+    SignInRefusedException refused =
+        catchThrowableOfType(SignInRefusedException.class, this::exchange);
 
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
     assertThat(refused.detail()).contains("/userinfo is unavailable", "status " + status);
@@ -335,7 +341,8 @@ final class OidcCodeExchangeTest {
           }
         };
     return catchThrowableOfType(
-            SignInRefusedException.class, () -> OidcCallbackServlet.toUser(ready(), verifiedIdToken, known))
+            SignInRefusedException.class,
+            () -> OidcCallbackServlet.toUser(ready(), verifiedIdToken, known))
         .refusal();
   }
 
@@ -381,13 +388,15 @@ final class OidcCodeExchangeTest {
     fake.idToken = fake.signed(good().claim(claim, value).build());
     var verifiedIdToken = exchange();
     return catchThrowableOfType(
-            SignInRefusedException.class, () -> new OidcClaimMapper(fake.settings()).toUser(verifiedIdToken))
+            SignInRefusedException.class,
+            () -> new OidcClaimMapper(fake.settings()).toUser(verifiedIdToken))
         .refusal();
   }
 
   private void refused(String token) {
     fake.idToken = token;
-    SignInRefusedException refused = catchThrowableOfType(SignInRefusedException.class, this::exchange);
+    SignInRefusedException refused =
+        catchThrowableOfType(SignInRefusedException.class, this::exchange);
     assertThat(refused).isNotNull();
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.INVALID);
   }
@@ -399,7 +408,13 @@ final class OidcCodeExchangeTest {
 
   private JWTClaimsSet.Builder good() {
     return fake.claims(
-        Map.of("nonce", oidcLoginState.nonce(), "preferred_username", "Jane", "groups", List.of("dba")));
+        Map.of(
+            "nonce",
+            oidcLoginState.nonce(),
+            "preferred_username",
+            "Jane",
+            "groups",
+            List.of("dba")));
   }
 
   private static FakeProvider provider() {

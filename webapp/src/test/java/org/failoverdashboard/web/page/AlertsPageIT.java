@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.failoverdashboard.web.fleet.Await;
-import org.failoverdashboard.web.system.WebhookInbox;
 import org.failoverdashboard.web.system.AdminRestClient;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.failoverdashboard.web.system.WebhookInbox;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,18 +76,22 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
       dashboardBrowser.fill("address", inbox.address() + "/another");
       dashboardBrowser.field("save").press("Enter");
-      assertThat(dashboardBrowser.find("main")).containsText("enter alerts to update the existing channel");
+      assertThat(dashboardBrowser.find("main"))
+          .containsText("enter alerts to update the existing channel");
       assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.field("test").press("Enter");
       assertThat(dashboardBrowser.find("#tried")).containsText("Test notification delivered");
       assertThat(inbox.letters().getFirst().event().path("version").asText()).isEqualTo("4");
 
-      assertThat(dashboardBrowser.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
+      assertThat(dashboardBrowser.find("#alerts"))
+          .containsText("The primary <b>orders-1</b> is lost");
       assertThat(dashboardBrowser.find("#alerts")).containsText("ann acknowledged this alert at");
       assertThat(dashboardBrowser.find("#alerts")).containsText(": the disk is slow");
       assertThat(dashboardBrowser.find("#alerts")).containsText("<i>failover-refused</i> says why");
-      assertThat(dashboardBrowser.find("#alerts [data-alert='orders/primary-lost'] time[datetime*=':05Z']"))
+      assertThat(
+              dashboardBrowser.find(
+                  "#alerts [data-alert='orders/primary-lost'] time[datetime*=':05Z']"))
           .hasCount(2);
       assertThat(dashboardBrowser.find("#open-alerts")).hasText("3 open");
       dashboardBrowser.screenshot("alerts-open");
@@ -95,7 +99,8 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.scrollsSideways()).isFalse();
       assertThat(dashboardBrowser.find("[data-do=acknowledge]").first()).hasText("Acknowledge");
       page.waitForResponse(
-          "**/acknowledge", () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
+          "**/acknowledge",
+          () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
       assertThat(sent).containsExactly("{}");
 
       dashboardBrowser.find("[data-alert^='observer two'] [data-do=silence]").press("Enter");
@@ -139,7 +144,8 @@ final class AlertsPageIT {
       dashboardBrowser.press("delete");
       dashboardBrowser.fill("kind", "no-such-kind");
       dashboardBrowser.field("preview").press("Enter");
-      assertThat(dashboardBrowser.find("main")).containsText("must be an alert kind from docs/alerts.md");
+      assertThat(dashboardBrowser.find("main"))
+          .containsText("must be an alert kind from docs/alerts.md");
 
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.press("delete");
@@ -215,12 +221,14 @@ final class AlertsPageIT {
       dashboardBrowser.signIn("/clusters/orders").awaitLive();
 
       assertThat(dashboardBrowser.find("#alerts h2")).hasText("1 open alert");
-      assertThat(dashboardBrowser.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
+      assertThat(dashboardBrowser.find("#alerts"))
+          .containsText("The primary <b>orders-1</b> is lost");
       dashboardBrowser.screenshot("alerts-cluster");
       assertThat(dashboardBrowser.violations()).isEmpty();
       assertThat(dashboardBrowser.scrollsSideways()).isFalse();
       page.waitForResponse(
-          "**/acknowledge", () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
+          "**/acknowledge",
+          () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
       assertThat(sent).containsExactly("{}");
       assertThat(dashboardBrowser.errors()).isEmpty();
     }

@@ -32,7 +32,8 @@ final class AuditIT extends BrowserTestBase {
     dashboardBrowser.find("#object").fill("catalog");
     dashboardBrowser.find("#filters button").click();
     assertThat(dashboardBrowser.find("#audit tbody tr")).hasCount(2);
-    assertThat(dashboardBrowser.find("#audit tbody tr").first()).containsText("the zebrafish swims");
+    assertThat(dashboardBrowser.find("#audit tbody tr").first())
+        .containsText("the zebrafish swims");
     assertThat(dashboardBrowser.page()).hasURL(Pattern.compile(".*text=zebra.*"));
     Locator at = dashboardBrowser.find("#audit time").first();
     Instant when = Instant.parse(at.getAttribute("datetime"));

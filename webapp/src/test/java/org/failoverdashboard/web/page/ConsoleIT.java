@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +66,8 @@ final class ConsoleIT {
           "the other port",
           () -> PortAllocator.isFree(otherPort) ? Optional.empty() : Optional.of(""));
       assertThat(dashboardServer.liberty().log()).content().contains(" I CWWKO0219I");
-      system.await("the limit", () -> isTooMuch(dashboardServer) ? Optional.of("") : Optional.empty());
+      system.await(
+          "the limit", () -> isTooMuch(dashboardServer) ? Optional.of("") : Optional.empty());
     }
   }
 

@@ -45,12 +45,14 @@ final class DashboardIT extends BrowserFaultTestBase {
     Locator decision = dashboardBrowser.find("#decisions [data-rule='primary-dead']").first();
     assertThat(decision).containsText("reports primary down");
     assertThat(decision).containsText("Candidates");
-    assertThat(dashboardBrowser.find("#events [data-type='failover.step_intended']").first()).isVisible();
+    assertThat(dashboardBrowser.find("#events [data-type='failover.step_intended']").first())
+        .isVisible();
     page.waitForLoadState(LoadState.NETWORKIDLE);
     dashboardBrowser.screenshot("incident");
     page.keyboard().press("/");
     page.keyboard().type("incident orders");
-    assertThat(dashboardBrowser.find("#found [role=option]:has-text('orders 20')").first()).isVisible();
+    assertThat(dashboardBrowser.find("#found [role=option]:has-text('orders 20')").first())
+        .isVisible();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -76,7 +78,8 @@ final class DashboardIT extends BrowserFaultTestBase {
     assertThat(nodes("PRIMARY")).hasCount(1);
     assertThat(node(killed)).hasAttribute("data-state", "STREAMING");
     assertThat(node(killed).locator("[data-label='Flushed']")).containsText("0/");
-    assertThat(dashboardBrowser.find("[data-box='" + killed.name() + "']")).containsText("Streaming");
+    assertThat(dashboardBrowser.find("[data-box='" + killed.name() + "']"))
+        .containsText("Streaming");
     assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -107,7 +110,8 @@ final class DashboardIT extends BrowserFaultTestBase {
     dashboardBrowser.signIn("/?cluster=catalog");
 
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
-    assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']")).containsText("1 of 1");
+    assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']"))
+        .containsText("1 of 1");
     assertThat(dashboardBrowser.find(".filtered")).isVisible();
     dashboardBrowser.find("#filter [name=text]").fill("us-west");
     assertThat(dashboardBrowser.find(".cell")).hasCount(1);
@@ -146,7 +150,8 @@ final class DashboardIT extends BrowserFaultTestBase {
 
     page.keyboard().press("/");
     page.keyboard().type("maintenance catalog");
-    assertThat(dashboardBrowser.find("#found [aria-selected=true]")).containsText("Maintenance in catalog");
+    assertThat(dashboardBrowser.find("#found [aria-selected=true]"))
+        .containsText("Maintenance in catalog");
     page.keyboard().press("Enter");
 
     assertThat(dashboardBrowser.find("dialog[data-order=maintenance]")).isVisible();

@@ -69,7 +69,8 @@ class DisplayFormatTest {
   void rpoIsLowerBoundWhenLossIsNotExcluded() {
     assertThat(displayFormat.rpo(incident("orders-us", null, false))).isEqualTo("loss possible");
     assertThat(displayFormat.rpo(incident("orders-us", 0L, false))).isEqualTo("loss possible");
-    assertThat(displayFormat.rpo(incident("orders-us", 16_794L, false))).isEqualTo("at least 16.4 kB");
+    assertThat(displayFormat.rpo(incident("orders-us", 16_794L, false)))
+        .isEqualTo("at least 16.4 kB");
   }
 
   @Test

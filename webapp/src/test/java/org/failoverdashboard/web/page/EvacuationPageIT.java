@@ -22,7 +22,8 @@ final class EvacuationPageIT {
   private static final int TABS = 80;
 
   private final Regions regions = Regions.get();
-  private final DashboardBrowser dashboardBrowser = new DashboardBrowser(regions.program().program(), BrowserProfile.LIGHT);
+  private final DashboardBrowser dashboardBrowser =
+      new DashboardBrowser(regions.program().program(), BrowserProfile.LIGHT);
   private final Page page = dashboardBrowser.page();
 
   @BeforeEach
@@ -62,7 +63,8 @@ final class EvacuationPageIT {
 
     dashboardBrowser.open("/regions/" + Regions.HOME).awaitLive();
     assertThat(dashboardBrowser.find("#move")).containsText("closed");
-    assertThat(dashboardBrowser.find("#move")).containsText("Primaries still in this region: alone");
+    assertThat(dashboardBrowser.find("#move"))
+        .containsText("Primaries still in this region: alone");
     assertThat(dashboardBrowser.find("#actions [data-do=try-again]")).isVisible();
     dashboardBrowser.inspect("region-closed-" + width);
     press("return", "the racks are there");

@@ -97,7 +97,8 @@ final class EveryPageIT {
   @ParameterizedTest
   @ValueSource(ints = {1_366, 1_920})
   void fitsDesktopScreens(int width) {
-    for (BrowserProfile browserProfile : new BrowserProfile[] {BrowserProfile.LIGHT, BrowserProfile.DARK}) {
+    for (BrowserProfile browserProfile :
+        new BrowserProfile[] {BrowserProfile.LIGHT, BrowserProfile.DARK}) {
       try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
         dashboardBrowser.page().setViewportSize(width, 900);
         dashboardBrowser.signIn("/");

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.fleet.PushRecorder;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +45,8 @@ final class HistoricalViewIT {
     system.program().awaitHealthy();
     begun = system.time().now();
     var dashboardServer = system.program().program();
-    try (PushRecorder live = new PushRecorder(dashboardServer.uri(), dashboardServer.adminPassword())) {
+    try (PushRecorder live =
+        new PushRecorder(dashboardServer.uri(), dashboardServer.adminPassword())) {
       system.await("the snapshot", () -> live.of("snapshot").stream().findFirst());
       LabNode killed = system.catalog().primary().orElseThrow();
       killed.server().killHost();

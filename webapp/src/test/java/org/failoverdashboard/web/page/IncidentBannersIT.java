@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class IncidentBannersIT extends BrowserTestBase {
   private final IncidentMessageFixture messageFixture =
-      new IncidentMessageFixture(system.program().client().get("/api/v1/status"), system.time().now());
+      new IncidentMessageFixture(
+          system.program().client().get("/api/v1/status"), system.time().now());
 
   @Test
   void blockedIncidentsSortAboveNewerOnes() {
@@ -71,7 +72,8 @@ final class IncidentBannersIT extends BrowserTestBase {
     Locator cell = dashboardBrowser.find(".cell[data-region='" + region + "']");
     assertThat(cell).hasClass(Pattern.compile(".*simulated.*"));
     assertThat(cell).containsText("simulated outage");
-    assertThat(dashboardBrowser.find("#regions-wrong")).containsText(region + " (simulated outage)");
+    assertThat(dashboardBrowser.find("#regions-wrong"))
+        .containsText(region + " (simulated outage)");
     dashboardBrowser.screenshot("overview-simulated");
     assertThat(dashboardBrowser.violations()).isEmpty();
 

@@ -83,7 +83,8 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     silent.server().pause();
     String incident;
     try {
-      Locator banner = dashboardBrowser.find("#incidents [data-incident=BLOCKED]:has-text('catalog')");
+      Locator banner =
+          dashboardBrowser.find("#incidents [data-incident=BLOCKED]:has-text('catalog')");
       incident = banner.locator("h2 a").getAttribute("href");
       dashboardBrowser.page().waitForTimeout(11_000);
     } finally {

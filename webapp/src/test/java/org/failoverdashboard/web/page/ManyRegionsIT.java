@@ -51,7 +51,8 @@ final class ManyRegionsIT {
       assertThat(dashboardBrowser.find(".cell")).hasCount(COUNT);
       assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-look", "Down");
       assertThat(dashboardBrowser.find("#clusters tr")).hasCount(50);
-      assertThat(dashboardBrowser.find("#regions-wrong [data-state=failed] a").first()).hasText("place-0000");
+      assertThat(dashboardBrowser.find("#regions-wrong [data-state=failed] a").first())
+          .hasText("place-0000");
       assertThat(dashboardBrowser.find("#regions-wrong [data-state=doubt] a")).hasCount(9);
       assertThat(cellWidth(dashboardBrowser)).isGreaterThanOrEqualTo(SMALLEST_TARGET);
       dashboardBrowser.screenshot("overview-1000");

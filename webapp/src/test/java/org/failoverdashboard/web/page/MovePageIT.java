@@ -37,7 +37,8 @@ final class MovePageIT {
 
       assertThat(dashboardBrowser.find("#clusters tbody tr")).hasCount(CLUSTERS);
       assertThat(dashboardBrowser.find("#figures")).containsText("60 of 100");
-      assertThat(row(dashboardBrowser, 1)).containsText("its primary failed and was replaced: it is dead");
+      assertThat(row(dashboardBrowser, 1))
+          .containsText("its primary failed and was replaced: it is dead");
       assertThat(row(dashboardBrowser, 2)).containsText("c002-b has no way to its primary");
       assertThat(row(dashboardBrowser, 70)).containsText("another operation is pending or running");
       assertThat(row(dashboardBrowser, 0).locator(".course .outage")).hasCount(1);

@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,8 @@ final class OnCallIT extends BrowserFaultTestBase {
       Locator banner = dashboardBrowser.find(UNENDED + ":has-text('orders')");
       assertThat(banner).containsText("Action required");
       assertThat(banner).containsText("writes are stalled on " + primary.name());
-      assertThat(dashboardBrowser.find("#counters [data-key='Active incidents']")).containsText("1");
+      assertThat(dashboardBrowser.find("#counters [data-key='Active incidents']"))
+          .containsText("1");
       assertThat(page).hasTitle(Pattern.compile("\\(1\\) .*"));
       assertThat(dashboardBrowser.find("#regions-wrong")).containsText(primary.region());
       assertThat(downtime()).isGreaterThan(before);
@@ -164,12 +165,14 @@ final class OnCallIT extends BrowserFaultTestBase {
     try {
       Locator row = dashboardBrowser.find("tr[data-cluster=catalog]");
       assertThat(row.locator("[data-label=State]")).hasText("Cannot fail over");
-      assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']")).containsText("1 of 2");
+      assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']"))
+          .containsText("1 of 2");
       everywhere("on-call-not-ready", row.locator("[data-label=State] .badge"));
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
-    assertThat(dashboardBrowser.find("tr[data-cluster=catalog] [data-label=State]")).hasText("Healthy");
+    assertThat(dashboardBrowser.find("tr[data-cluster=catalog] [data-label=State]"))
+        .hasText("Healthy");
   }
 
   @Test
@@ -206,7 +209,9 @@ final class OnCallIT extends BrowserFaultTestBase {
     Locator notice = dashboardBrowser.find("[data-paused=orders]");
     assertThat(notice).containsText(Pattern.compile("until .*Set by admin: moving the site"));
     assertThat(dashboardBrowser.find("#counters [data-key='Clusters paused']")).containsText("1");
-    everywhere("on-call-paused", dashboardBrowser.find("tr[data-cluster=orders] [data-label=State] .badge"));
+    everywhere(
+        "on-call-paused",
+        dashboardBrowser.find("tr[data-cluster=orders] [data-label=State] .badge"));
 
     String soon = system.time().now().plusSeconds(5).toString();
     String anew = "{\"reason\": \"almost done\", \"until\": \"" + soon + "\"}";
@@ -214,7 +219,8 @@ final class OnCallIT extends BrowserFaultTestBase {
     assertThat(system.program().client().send("POST", path, anew).status()).isEqualTo(200);
 
     assertThat(notice).hasCount(0);
-    assertThat(dashboardBrowser.find("#events")).containsText("the duration set by admin has expired");
+    assertThat(dashboardBrowser.find("#events"))
+        .containsText("the duration set by admin has expired");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -251,14 +257,16 @@ final class OnCallIT extends BrowserFaultTestBase {
       dashboardBrowser.signIn("/").awaitLive();
       LabNode first = system.orders().primary().orElseThrow();
       first.server().killHost();
-      assertThat(dashboardBrowser.find("#incidents article:has-text('" + first.name() + " →')")).isVisible();
+      assertThat(dashboardBrowser.find("#incidents article:has-text('" + first.name() + " →')"))
+          .isVisible();
       system.program().awaitHealthy();
       // Not before: the failover of another test would hold back the first one.
       coolDown(Duration.ofHours(1));
       LabNode second = system.orders().primary().orElseThrow();
       second.server().killHost();
 
-      Locator banner = dashboardBrowser.find(UNENDED + ":has-text('primary " + second.name() + "')");
+      Locator banner =
+          dashboardBrowser.find(UNENDED + ":has-text('primary " + second.name() + "')");
       assertThat(banner).containsText("Automatic failover in");
       everywhere("on-call-cool-down", banner.locator("[data-key=act]"));
       banner.locator("[data-key=act]").click();

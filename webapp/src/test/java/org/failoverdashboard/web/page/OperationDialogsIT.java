@@ -178,7 +178,8 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(system.program().client().send("POST", path, aWhile).status()).isEqualTo(200);
     assertThat(row(node)).hasAttribute("data-state", "MAINTENANCE");
     assertThat(row(node)).hasAttribute("data-state", "STREAMING");
-    assertThat(dashboardBrowser.find("#events")).containsText("the duration set by admin has expired");
+    assertThat(dashboardBrowser.find("#events"))
+        .containsText("the duration set by admin has expired");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

@@ -73,11 +73,13 @@ final class PageContentIT extends BrowserFaultTestBase {
     try {
       assertThat(counter("Nodes down")).containsText("1");
       assertThat(counter("Clusters healthy")).containsText("1 of 2");
-      assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-region", standby.region());
+      assertThat(dashboardBrowser.find(".cell").first())
+          .hasAttribute("data-region", standby.region());
       assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-look", "Down");
       assertThat(dashboardBrowser.find("#clusters tr").first()).containsText("0 of 1 streaming");
       awaitOnMap("failed", true);
-      assertThat(dashboardBrowser.find("#map")).hasAttribute("aria-label", Pattern.compile(".*1 failed.*"));
+      assertThat(dashboardBrowser.find("#map"))
+          .hasAttribute("aria-label", Pattern.compile(".*1 failed.*"));
       dashboardBrowser.screenshot("overview-down");
       screenshotWithoutColours("overview-down-without-colours");
       assertSearchLeadsTo(standby);
@@ -111,7 +113,8 @@ final class PageContentIT extends BrowserFaultTestBase {
   private void assertSearchLeadsTo(LabNode node) {
     page.keyboard().press("Control+k");
     page.keyboard().type(node.name());
-    assertThat(dashboardBrowser.find("#found [aria-selected=true]")).containsText("standby of catalog");
+    assertThat(dashboardBrowser.find("#found [aria-selected=true]"))
+        .containsText("standby of catalog");
     page.keyboard().press("Enter");
     page.waitForURL("**/clusters/catalog#" + node.name());
     assertThat(dashboardBrowser.find("tr:target")).hasAttribute("data-node", node.name());

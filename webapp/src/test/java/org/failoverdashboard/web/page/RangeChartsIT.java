@@ -29,8 +29,10 @@ final class RangeChartsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#charts")).isHidden();
     assertThat(page).hasURL(Pattern.compile(".*\\?range=hour"));
     assertThat(dashboardBrowser.find(".range-charts .u-over")).hasCount(4);
-    assertThat(dashboardBrowser.find("ol [data-mark]:has(a[href*='/incidents/'])").first()).isVisible();
-    assertThat(dashboardBrowser.find(".since-when")).containsText("The longest delay in this period was");
+    assertThat(dashboardBrowser.find("ol [data-mark]:has(a[href*='/incidents/'])").first())
+        .isVisible();
+    assertThat(dashboardBrowser.find(".since-when"))
+        .containsText("The longest delay in this period was");
     dashboardBrowser.inspectEverywhere("over-an-hour");
 
     Locator plot = dashboardBrowser.find(".range-charts .u-over").first();
@@ -65,7 +67,8 @@ final class RangeChartsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find(".range-charts .u-over")).hasCount(4);
     dashboardBrowser.find(".ranges summary").click();
     compareWith("catalogue");
-    assertThat(dashboardBrowser.find(".range-charts [role=alert]")).containsText("no cluster or node called");
+    assertThat(dashboardBrowser.find(".range-charts [role=alert]"))
+        .containsText("no cluster or node called");
     compareWith("catalog");
 
     assertThat(page).hasURL(Pattern.compile(".*with=catalog"));
@@ -73,7 +76,9 @@ final class RangeChartsIT extends BrowserTestBase {
         .containsText("catalog/" + system.catalog().nodes().getFirst().name());
     dashboardBrowser.inspectEverywhere("compared");
     dashboardBrowser.find("[data-without=catalog]").click();
-    assertThat(dashboardBrowser.find(".range-charts .u-legend").first()).not().containsText("catalog");
+    assertThat(dashboardBrowser.find(".range-charts .u-legend").first())
+        .not()
+        .containsText("catalog");
   }
 
   @Test
@@ -83,7 +88,9 @@ final class RangeChartsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first()).containsText(node.name());
     dashboardBrowser.inspectEverywhere("region-over-time");
 
-    dashboardBrowser.open("/inventory/clusters/catalog/nodes/" + node.name() + "?range=day").awaitLive();
+    dashboardBrowser
+        .open("/inventory/clusters/catalog/nodes/" + node.name() + "?range=day")
+        .awaitLive();
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first()).containsText(node.name());
     dashboardBrowser.inspectEverywhere("node-over-time");
   }

@@ -8,8 +8,8 @@ import com.microsoft.playwright.Locator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,7 +111,8 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
                       .filter(now -> now.path("obstacle").asText().contains("paused")));
       assertThat(blocked.path("state").asText()).isEqualTo("TO_COME");
       dashboardBrowser.signIn("/clusters/catalog").awaitLive();
-      assertThat(dashboardBrowser.find("[data-obstacle=catalog]")).containsText("Currently blocked");
+      assertThat(dashboardBrowser.find("[data-obstacle=catalog]"))
+          .containsText("Currently blocked");
     } finally {
       client.send("POST", "/api/v1/clusters/catalog/resume", "{\"reason\": \"it was seen\"}");
     }

@@ -10,8 +10,8 @@ import com.microsoft.playwright.options.BoundingBox;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +31,8 @@ final class SimulateIT {
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
 
   private final RunningSystem system = RunningSystem.get();
-  private final DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.LIGHT);
+  private final DashboardBrowser dashboardBrowser =
+      new DashboardBrowser(system, BrowserProfile.LIGHT);
   private final Page page = dashboardBrowser.page();
 
   @AfterEach
@@ -69,7 +70,8 @@ final class SimulateIT {
     Locator node = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
     assertThat(node).hasAttribute("data-state", "LAGGING");
     assertThat(node).containsText("Simulated lag");
-    assertThat(dashboardBrowser.find("[data-box='" + standby.name() + "']")).containsText("Simulated lag");
+    assertThat(dashboardBrowser.find("[data-box='" + standby.name() + "']"))
+        .containsText("Simulated lag");
     page.waitForFunction(
         "name => fetch('/api/v1/clusters/catalog/samples').then(a => a.json())"
             + ".then(({ nodes }) => nodes.find(n => n.name === name).lag_ms.some(ms => ms > 2500))",
@@ -182,7 +184,9 @@ final class SimulateIT {
     dashboardBrowser.field("lag_ms").fill("3001");
     dashboardBrowser.field("duration_s").fill("60");
     dashboardBrowser.field("reason").fill("too late");
-    dashboardBrowser.field("target").selectOption("node:catalog/" + standbyOf(system.catalog()).name());
+    dashboardBrowser
+        .field("target")
+        .selectOption("node:catalog/" + standbyOf(system.catalog()).name());
     press();
     assertThat(dashboardBrowser.message("lag_ms")).containsText("at most 3000 ms in a lab");
 
@@ -191,7 +195,8 @@ final class SimulateIT {
     dashboardBrowser.field("reason").fill(" ");
     dashboardBrowser.field("target").selectOption("");
     press();
-    assertThat(dashboardBrowser.message("lag_ms")).containsText("between 1 and 60000 ms, was 70000");
+    assertThat(dashboardBrowser.message("lag_ms"))
+        .containsText("between 1 and 60000 ms, was 70000");
     assertThat(dashboardBrowser.message("duration_s")).containsText("between 1 and 3600 seconds");
     assertThat(dashboardBrowser.message("target")).containsText("must be");
     assertThat(dashboardBrowser.message("reason")).containsText("is required");
@@ -201,7 +206,8 @@ final class SimulateIT {
     assertThat(dashboardBrowser.violations()).isEmpty();
 
     dashboardBrowser.open("/simulate?target=node:orders/nobody");
-    assertThat(dashboardBrowser.find("main .notice").first()).containsText("There is no node:orders/nobody");
+    assertThat(dashboardBrowser.find("main .notice").first())
+        .containsText("There is no node:orders/nobody");
     dashboardBrowser.open("/simulate?fault=flood");
     assertThat(dashboardBrowser.find("main .notice").first()).containsText("Unknown fault: flood");
     assertThat(dashboardBrowser.errors()).isEmpty();

@@ -81,7 +81,8 @@ final class TagsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
     tag("orders", "tier-0");
 
-    assertThat(dashboardBrowser.find("#filter-wrong")).containsText("There is no tag called tier-1.");
+    assertThat(dashboardBrowser.find("#filter-wrong"))
+        .containsText("There is no tag called tier-1.");
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
   }
 
@@ -130,13 +131,15 @@ final class TagsIT extends BrowserTestBase {
       dashboardBrowser.open("/inventory/" + path);
       dashboardBrowser.fill("tags", "fine, Not Fine");
       dashboardBrowser.press("save");
-      assertThat(dashboardBrowser.message("tags")).containsText("must be 1 to 40 lower-case letters");
+      assertThat(dashboardBrowser.message("tags"))
+          .containsText("must be 1 to 40 lower-case letters");
       assertThat(dashboardBrowser.field("tags")).hasValue("fine, Not Fine");
       looksGood();
     }
     dashboardBrowser.fill("tags", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q");
     dashboardBrowser.press("save");
-    assertThat(dashboardBrowser.message("tags")).containsText("must have at most 16 entries, but has 17");
+    assertThat(dashboardBrowser.message("tags"))
+        .containsText("must have at most 16 entries, but has 17");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

@@ -12,9 +12,9 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
@@ -65,8 +65,11 @@ class ProblemFactoryTest {
     Throwable wrapped = new IllegalStateException(new IllegalStateException(away));
 
     assertThat(ProblemFactory.ifUnavailable(wrapped).orElseThrow().detail()).isEqualTo("gone");
-    assertThat(ProblemFactory.ifUnavailable(new IllegalStateException(new NullPointerException()))).isEmpty();
-    assertThat(ProblemFactory.ifUnavailable(new IllegalStateException(new NotInInventoryException("no"))))
+    assertThat(ProblemFactory.ifUnavailable(new IllegalStateException(new NullPointerException())))
+        .isEmpty();
+    assertThat(
+            ProblemFactory.ifUnavailable(
+                new IllegalStateException(new NotInInventoryException("no"))))
         .isEmpty();
   }
 

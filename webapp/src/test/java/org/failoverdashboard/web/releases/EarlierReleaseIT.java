@@ -15,11 +15,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.fixtures.TempDirectories;
-import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -163,7 +163,9 @@ final class EarlierReleaseIT {
 
   @Test
   void servesEveryPublishedOperation() throws IOException {
-    assertThat(OpenApiDiff.breakingChanges(release.json("openapi.json"), client.get("/openapi?format=JSON")))
+    assertThat(
+            OpenApiDiff.breakingChanges(
+                release.json("openapi.json"), client.get("/openapi?format=JSON")))
         .isEmpty();
   }
 

@@ -32,8 +32,8 @@ final class OpenApiDiff {
         .forEach(path ->
             path.getValue()
                 .properties()
-                .forEach(
-                    method -> openApiDiff.compare(path.getKey(), method.getKey(), method.getValue())));
+                .forEach(method ->
+                    openApiDiff.compare(path.getKey(), method.getKey(), method.getValue())));
     return openApiDiff.gone;
   }
 

@@ -30,7 +30,8 @@ final class StoredNamesTest {
 
   @Test
   void webSocketMessagesKeepEveryTypeAndField() throws Exception {
-    assertKeepsNames(Class.forName("org.failoverdashboard.web.live.PushMessage"), "websocket-names.txt");
+    assertKeepsNames(
+        Class.forName("org.failoverdashboard.web.live.PushMessage"), "websocket-names.txt");
   }
 
   @ParameterizedTest

@@ -57,7 +57,8 @@ class DurableResponseFilterTest {
   }
 
   private void answer(String method, boolean safe) {
-    DurableResponseFilter answers = new DurableResponseFilter(new DurabilityBarrier(new Keeping(safe)));
+    DurableResponseFilter answers =
+        new DurableResponseFilter(new DurabilityBarrier(new Keeping(safe)));
     ContainerRequestContext request = request(method);
     properties.clear();
     answers.filter(request);

@@ -44,7 +44,8 @@ class QueryParameterValidatorTest {
 
   @Test
   void whatIsNoNumberIsRefusedWhereOneIsRead() {
-    Map<String, Class<?>> known = QueryParameterValidator.of(method(DiscoveryResource.class, "admission"));
+    Map<String, Class<?>> known =
+        QueryParameterValidator.of(method(DiscoveryResource.class, "admission"));
 
     assertThat(QueryParameterValidator.wrong(known, Map.of("port", List.of("5433")))).isEmpty();
     for (String port : List.of("abc", "", "99999999999")) {

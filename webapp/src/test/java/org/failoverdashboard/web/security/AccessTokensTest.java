@@ -138,7 +138,8 @@ class AccessTokensTest {
   @Test
   void anotherInstallationsTokenIsRefusedUnderAnyNameOfItsKey() {
     assertThat(
-            tokens.verify(new AccessTokens(new FakeKeys(), UUID::randomUUID, time).issue(jane, VIEWER)))
+            tokens.verify(
+                new AccessTokens(new FakeKeys(), UUID::randomUUID, time).issue(jane, VIEWER)))
         .isEmpty();
     Key stranger = FakeKeys.pair().getPrivate();
 

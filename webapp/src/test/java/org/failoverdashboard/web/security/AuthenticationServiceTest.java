@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.web.company.SignInRefusedException;
-import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;
-import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
+import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.security.AccessTokens.Groups;
+import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
 import org.junit.jupiter.api.Test;
 
 class AuthenticationServiceTest {
@@ -39,8 +39,10 @@ class AuthenticationServiceTest {
     String token = jane.cookie(SessionCookies.ACCESS);
     String damaged = token.substring(0, token.length() - 8) + "AAAAAAAA";
 
-    assertThat(answer(Exchange.bearer(damaged))).isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(answer(Exchange.bearer(token))).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(answer(Exchange.bearer(damaged)))
+        .isEqualTo(new AuthenticationResult.Unauthenticated());
+    assertThat(answer(Exchange.bearer(token)))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
     assertThat(sentToLiberty).containsExactly(token);
   }
 
@@ -53,7 +55,8 @@ class AuthenticationServiceTest {
             new AccessTokens(keys, UUID::randomUUID, time)
                 .issue(new AccessTokens.Payload(session, "digest"), Groups.of(OnlyJane.JANE)));
 
-    assertThat(answer(bearer)).isEqualTo(new AuthenticationResult.Authenticated(OnlyJane.JANE.withSession(session)));
+    assertThat(answer(bearer))
+        .isEqualTo(new AuthenticationResult.Authenticated(OnlyJane.JANE.withSession(session)));
     time.pass(Duration.ofMinutes(11));
     assertThat(rejections.told).isEmpty();
     assertThat(answer(bearer)).isEqualTo(new AuthenticationResult.Unauthenticated());

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BrowserSessionsTest {
-  private static final Duration TOO_LATE = TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW);
+  private static final Duration TOO_LATE =
+      TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW);
 
   private final ManualTime time = new ManualTime();
   private final OnlyJane people = new OnlyJane();

@@ -78,8 +78,10 @@ final class DashboardAuthenticationMechanismIT {
       String told = basic("metrics", dashboardServer.metricsPassword());
 
       assertThat(metrics(playwright, told)).startsWith("200").contains("failover_probe_seconds");
-      assertThat(metrics(playwright, basic("admin", dashboardServer.adminPassword()))).startsWith("401");
-      assertThat(metrics(playwright, basic("metrics", dashboardServer.adminPassword()))).startsWith("401");
+      assertThat(metrics(playwright, basic("admin", dashboardServer.adminPassword())))
+          .startsWith("401");
+      assertThat(metrics(playwright, basic("metrics", dashboardServer.adminPassword())))
+          .startsWith("401");
       assertThat(metrics(playwright, basic("metrics", ""))).startsWith("401");
     }
   }
@@ -118,7 +120,9 @@ final class DashboardAuthenticationMechanismIT {
 
   private String remembered() {
     try {
-      return get("/api/v1/events?stream=access&limit=200", basic("admin", dashboardServer.adminPassword()))
+      return get(
+              "/api/v1/events?stream=access&limit=200",
+              basic("admin", dashboardServer.adminPassword()))
           .body();
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(e);
@@ -201,7 +205,8 @@ final class DashboardAuthenticationMechanismIT {
 
   @Test
   void theRightPasswordIsAnIdentity() throws Exception {
-    HttpResponse<String> answer = get("/api/v1/status", basic("admin", dashboardServer.adminPassword()));
+    HttpResponse<String> answer =
+        get("/api/v1/status", basic("admin", dashboardServer.adminPassword()));
 
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.headers().firstValue("X-Content-Type-Options")).contains("nosniff");

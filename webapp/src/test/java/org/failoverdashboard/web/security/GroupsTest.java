@@ -3,9 +3,9 @@ package org.failoverdashboard.web.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.web.security.AccessTokens.Groups;
 import org.junit.jupiter.api.Test;
 

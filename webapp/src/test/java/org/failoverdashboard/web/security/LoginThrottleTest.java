@@ -31,10 +31,12 @@ class LoginThrottleTest {
     assertThat(right("jane ", "10.0.0.2")).isInstanceOf(AuthenticationResult.Authenticated.class);
 
     assertThat(wrong("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Unauthenticated.class);
-    assertThat(wrong("jane", "10.0.0.1")).isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
+    assertThat(wrong("jane", "10.0.0.1"))
+        .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
     time.pass(Duration.ofSeconds(1));
     assertThat(wrong("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Unauthenticated.class);
-    assertThat(right("Jane ", "10.0.0.1")).isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
+    assertThat(right("Jane ", "10.0.0.1"))
+        .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
 
     time.pass(Duration.ofSeconds(2));
     assertThat(right("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
@@ -44,7 +46,8 @@ class LoginThrottleTest {
   void noWaitIsEndlessAndAnOwnerElsewhereIsNotKeptOut() {
     wrong(loginThrottle, "jane", "10.0.0.1", 45);
 
-    assertThat(right("jane", "10.0.0.1")).isEqualTo(new AuthenticationResult.Throttled(Duration.ofMinutes(15)));
+    assertThat(right("jane", "10.0.0.1"))
+        .isEqualTo(new AuthenticationResult.Throttled(Duration.ofMinutes(15)));
     assertThat(right("jane", "10.0.0.2")).isInstanceOf(AuthenticationResult.Authenticated.class);
     assertThat(right("joan", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
   }
@@ -152,7 +155,8 @@ class LoginThrottleTest {
       assertThatThrownBy(() -> unsure("jane", "10.0.0.1"))
           .isInstanceOf(LdapUnavailableException.class);
     }
-    assertThat(unsure("jane", "10.0.0.1")).isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
+    assertThat(unsure("jane", "10.0.0.1"))
+        .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
     assertThat(right("jane", "10.0.0.2")).isInstanceOf(AuthenticationResult.Authenticated.class);
 
     time.pass(Duration.ofSeconds(1));
@@ -166,7 +170,8 @@ class LoginThrottleTest {
     wrong(new LoginThrottle(redis, time), "jane", "10.0.0.1", 6);
     wrong("jane", "10.0.0.1");
 
-    assertThat(right("jane", "10.0.0.1")).isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
+    assertThat(right("jane", "10.0.0.1"))
+        .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
   }
 
   @Test
@@ -187,7 +192,8 @@ class LoginThrottleTest {
   /** So many, each as soon as it is looked at. */
   private void wrong(LoginThrottle where, String name, String address, int many) {
     for (int i = 0; i < many; i++) {
-      while (where.attempt(name, address, Optional::empty) instanceof AuthenticationResult.Throttled(Duration left)) {
+      while (where.attempt(name, address, Optional::empty)
+          instanceof AuthenticationResult.Throttled(Duration left)) {
         time.pass(left);
       }
     }

@@ -2,8 +2,8 @@ package org.failoverdashboard.web.security;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.IdentityResolver;
 
 /** Everybody there is. */
 class OnlyJane implements IdentityResolver {

@@ -9,9 +9,9 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.web.access.WebSocketAuthorizer;
 import org.junit.jupiter.api.Test;
 

@@ -21,13 +21,15 @@ final class AlertingDocumentIT {
         routes: [{matching: {kinds: [%s]}, channels: [document], repeat_minutes: 60}]
       """;
 
-  private final AdminRestClient adminRestClient = new AdminRestClient(RunningSystem.get().program().program());
+  private final AdminRestClient adminRestClient =
+      new AdminRestClient(RunningSystem.get().program().program());
 
   @AfterEach
   void forget() throws IOException, InterruptedException {
     adminRestClient.put("/alerting/routes", "0", "[]");
     adminRestClient.delete(CHANNEL, "0");
-    adminRestClient.delete("/regions/nowhere", adminRestClient.get("/regions/nowhere").header("ETag"));
+    adminRestClient.delete(
+        "/regions/nowhere", adminRestClient.get("/regions/nowhere").header("ETag"));
   }
 
   @Test
@@ -39,7 +41,8 @@ final class AlertingDocumentIT {
     assertThat(adminRestClient.get("/alerting/channels").text()).doesNotContain("document");
 
     String document = DOCUMENT.formatted("lag");
-    assertThat(actions(adminRestClient.post(IMPORT, YAML, document))).containsOnly("created", "changed");
+    assertThat(actions(adminRestClient.post(IMPORT, YAML, document)))
+        .containsOnly("created", "changed");
     assertThat(actions(adminRestClient.post(IMPORT, YAML, document))).containsOnly("unchanged");
     assertThat(adminRestClient.get("/alerting/routes").json().at("/items/0/channels/0").asText())
         .isEqualTo("document");

@@ -97,7 +97,8 @@ final class AlertsIT {
     List<Duration> took = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       system.program().awaitHealthy();
-      try (NotificationReceivers notificationReceivers = hearers("orders", "primary-lost\", \"failover")) {
+      try (NotificationReceivers notificationReceivers =
+          hearers("orders", "primary-lost\", \"failover")) {
         system.orders().primary().orElseThrow().server().killHost();
         await.until("a message", () -> !notificationReceivers.toWebhook().isEmpty());
         took.add(Duration.between(confirmed(), notificationReceivers.toWebhook().getFirst().at()));
@@ -119,7 +120,8 @@ final class AlertsIT {
         .orElseThrow();
   }
 
-  private NotificationReceivers hearers(String cluster, String kind) throws IOException, InterruptedException {
+  private NotificationReceivers hearers(String cluster, String kind)
+      throws IOException, InterruptedException {
     return new NotificationReceivers(
         adminRestClient,
         system.directory("hearers"),

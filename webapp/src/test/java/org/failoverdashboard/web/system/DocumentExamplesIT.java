@@ -60,7 +60,8 @@ final class DocumentExamplesIT {
         directory.resolve(".curlrc"), "silent\nshow-error\nwrite-out = \"\\n%{http_code}\"\n");
     Files.writeString(directory.resolve("inventory.yaml"), system.outsideTheLab());
     for (String channel : List.of("pager", "chat", "lead")) {
-      adminRestClient.put("/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(outside()));
+      adminRestClient.put(
+          "/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(outside()));
     }
     List<String> refused = new ArrayList<>();
     long calls = 0;
@@ -86,7 +87,9 @@ final class DocumentExamplesIT {
             String order = "/operations/" + answered;
             system.await(
                 "the end of the switchover",
-                () -> Optional.of(adminRestClient.get(order).text()).filter(it -> it.contains("COMPLETED")));
+                () ->
+                    Optional.of(adminRestClient.get(order).text())
+                        .filter(it -> it.contains("COMPLETED")));
             system.program().awaitHealthy();
           }
         }
@@ -195,7 +198,8 @@ final class DocumentExamplesIT {
       String maintenance = "/clusters/orders/nodes/" + node.name() + "/maintenance";
       adminRestClient.post(maintenance, "application/json", why);
     }
-    adminRestClient.post("/clusters/orders/resume", "application/json", "{\"reason\": \"it is over\"}");
+    adminRestClient.post(
+        "/clusters/orders/resume", "application/json", "{\"reason\": \"it is over\"}");
     system.program().awaitHealthy();
   }
 
@@ -235,7 +239,8 @@ final class DocumentExamplesIT {
 
   @Test
   void everyResourceThatIsNamedIsThere() throws Exception {
-    JsonNode paths = JSON.readTree(adminRestClient.page("/openapi/openapi.json").text()).path("paths");
+    JsonNode paths =
+        JSON.readTree(adminRestClient.page("/openapi/openapi.json").text()).path("paths");
     List<String> unknown = new ArrayList<>();
     int named = 0;
     for (Path page : pages()) {

@@ -42,23 +42,32 @@ final class InventoryIT extends UnchangedInventory {
   @Test
   void aRegionIsCreatedChangedAndDeletedByWhoeverSawItsVersion()
       throws IOException, InterruptedException {
-    AdminRestClient.Answer created = adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}");
+    AdminRestClient.Answer created =
+        adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}");
     assertThat(created.status()).isEqualTo(201);
     assertThat(created.header("Location")).endsWith("/api/v1/regions/here");
     String first = created.header("ETag");
 
     assertThat(adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}").status())
         .isEqualTo(409);
-    assertThat(adminRestClient.send(adminRestClient.to("/regions/here").DELETE()).status()).isEqualTo(428);
+    assertThat(adminRestClient.send(adminRestClient.to("/regions/here").DELETE()).status())
+        .isEqualTo(428);
     AdminRestClient.Answer changed =
         adminRestClient.put("/regions/here", first, "{" + PLACE + ",\"failure_domain\":\"x\"}");
     assertThat(changed.status()).isEqualTo(200);
     assertThat(changed.header("ETag")).isNotEqualTo(first);
-    assertThat(adminRestClient.put("/regions/here", first, "{" + PLACE + "}").status()).isEqualTo(412);
+    assertThat(adminRestClient.put("/regions/here", first, "{" + PLACE + "}").status())
+        .isEqualTo(412);
     assertThat(adminRestClient.delete("/regions/here", first).status()).isEqualTo(412);
-    assertThat(adminRestClient.delete("/regions/here", changed.header("ETag")).status()).isEqualTo(204);
+    assertThat(adminRestClient.delete("/regions/here", changed.header("ETag")).status())
+        .isEqualTo(204);
     assertThat(adminRestClient.get("/regions/here").status()).isEqualTo(404);
-    assertThat(adminRestClient.get("/events?stream=region:here").json().path("items").findValuesAsText("type"))
+    assertThat(
+            adminRestClient
+                .get("/events?stream=region:here")
+                .json()
+                .path("items")
+                .findValuesAsText("type"))
         .contains("inventory.region_created", "inventory.region_deleted");
   }
 
@@ -67,7 +76,8 @@ final class InventoryIT extends UnchangedInventory {
     String id = "0199aaaa-bbbb-7ccc-8ddd-eeeeffff0001";
     AdminRestClient.Answer created =
         adminRestClient.send(
-            adminRestClient.to("/inventory/import")
+            adminRestClient
+                .to("/inventory/import")
                 .header("Content-Type", JSON)
                 .header("X-Request-Id", id)
                 .POST(
@@ -77,7 +87,8 @@ final class InventoryIT extends UnchangedInventory {
                         """
                             .formatted(PLACE, PLACE))));
     String other =
-        adminRestClient.delete("/regions/here", adminRestClient.get("/regions/here").header("ETag"))
+        adminRestClient
+            .delete("/regions/here", adminRestClient.get("/regions/here").header("ETag"))
             .header("X-Request-Id");
     adminRestClient.delete("/regions/there", adminRestClient.get("/regions/there").header("ETag"));
 
@@ -86,7 +97,8 @@ final class InventoryIT extends UnchangedInventory {
         .containsExactly("region:there", "region:here");
     assertThat(adminRestClient.get("/events?correlation=" + other).json().findValuesAsText("type"))
         .containsExactly("inventory.region_deleted");
-    assertThat(adminRestClient.get("/events?correlation=7").reason("correlation")).contains("the id of");
+    assertThat(adminRestClient.get("/events?correlation=7").reason("correlation"))
+        .contains("the id of");
   }
 
   @Test
@@ -101,7 +113,8 @@ final class InventoryIT extends UnchangedInventory {
         .containsExactly("emea", "tier-1");
 
     String version = created.header("ETag");
-    AdminRestClient.Answer refused = adminRestClient.put(path, version, "{\"tags\":[\"emea\",\"Tier 1\"]," + PLACE + "}");
+    AdminRestClient.Answer refused =
+        adminRestClient.put(path, version, "{\"tags\":[\"emea\",\"Tier 1\"]," + PLACE + "}");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.reason("tags[1]")).contains("lower-case");
     AdminRestClient.Answer untagged = adminRestClient.put(path, version, "{" + PLACE + "}");
@@ -124,7 +137,9 @@ final class InventoryIT extends UnchangedInventory {
       awaitTags("black-friday");
       AdminRestClient.Answer policy = adminRestClient.get("/clusters/catalog/policy");
       assertThat(
-              adminRestClient.put("/clusters/catalog/policy", policy.header("ETag"), policy.text()).status())
+              adminRestClient
+                  .put("/clusters/catalog/policy", policy.header("ETag"), policy.text())
+                  .status())
           .isEqualTo(200);
       assertThat(tags("/clusters/catalog")).containsExactly("black-friday");
       system.until(
@@ -171,9 +186,11 @@ final class InventoryIT extends UnchangedInventory {
     AdminRestClient.Answer there = adminRestClient.put(path, node.header("ETag"), moved);
 
     assertThat(there.json().path("region").asText()).isEqualTo("af-south-1");
-    assertThat(adminRestClient.put(path, there.header("ETag"), node.text()).status()).isEqualTo(200);
+    assertThat(adminRestClient.put(path, there.header("ETag"), node.text()).status())
+        .isEqualTo(200);
     String region = "/regions/af-south-1";
-    assertThat(adminRestClient.delete(region, adminRestClient.get(region).header("ETag")).status()).isEqualTo(204);
+    assertThat(adminRestClient.delete(region, adminRestClient.get(region).header("ETag")).status())
+        .isEqualTo(204);
   }
 
   @Test
@@ -229,7 +246,8 @@ final class InventoryIT extends UnchangedInventory {
       throws IOException, InterruptedException {
     String wet = "regions: [{code: wet, latitude: 1, longitude: 1}]";
 
-    assertThat(adminRestClient.post("/inventory/import?" + query, YAML, wet).status()).isEqualTo(400);
+    assertThat(adminRestClient.post("/inventory/import?" + query, YAML, wet).status())
+        .isEqualTo(400);
     assertThat(adminRestClient.get("/regions/wet").status()).isEqualTo(404);
   }
 
@@ -258,14 +276,16 @@ final class InventoryIT extends UnchangedInventory {
 
   @Test
   void whatIsNotOfferedIsAProblemToo() throws IOException, InterruptedException {
-    assertThat(adminRestClient.get("/nothing").header("Content-Type")).startsWith("application/problem+json");
+    assertThat(adminRestClient.get("/nothing").header("Content-Type"))
+        .startsWith("application/problem+json");
     AdminRestClient.Answer other = adminRestClient.post("/regions", "text/plain", "x");
     assertThat(other.status()).isEqualTo(415);
     assertThat(other.json().path("detail").asText())
         .contains("application/json", "application/yaml", "text/csv");
     assertThat(adminRestClient.get("/events?cursor=999999999999").status()).isEqualTo(400);
     assertThat(adminRestClient.get("/audit?cursor=9999999999999999-1").status()).isEqualTo(400);
-    assertThat(adminRestClient.send(adminRestClient.to("/regions").DELETE()).status()).isEqualTo(405);
+    assertThat(adminRestClient.send(adminRestClient.to("/regions").DELETE()).status())
+        .isEqualTo(405);
     assertThat(adminRestClient.post("/regions", JSON, "{").status()).isEqualTo(400);
     assertThat(adminRestClient.post("/regions", JSON, "").status()).isEqualTo(400);
     String large = "#".repeat((1 << 20) + 1);

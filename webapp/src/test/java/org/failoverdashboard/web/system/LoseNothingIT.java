@@ -51,7 +51,8 @@ final class LoseNothingIT extends UnchangedInventory {
       for (LabNode node : orders.nodes()) {
         awaitShown(node, "synchronous_standby_names", "");
       }
-      assertThat(adminRestClient.send(adminRestClient.to(path).DELETE()).json().path("changes")).isEmpty();
+      assertThat(adminRestClient.send(adminRestClient.to(path).DELETE()).json().path("changes"))
+          .isEmpty();
     } finally {
       for (LabNode node : orders.nodes()) {
         alter(node, "RESET synchronous_standby_names");

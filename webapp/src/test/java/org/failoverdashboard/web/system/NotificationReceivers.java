@@ -44,7 +44,8 @@ final class NotificationReceivers implements AutoCloseable {
    * @param directory for the Alertmanager
    * @param matching which alerts they hear of, as REST takes it
    */
-  NotificationReceivers(AdminRestClient adminRestClient, Path directory, String matching) throws IOException, InterruptedException {
+  NotificationReceivers(AdminRestClient adminRestClient, Path directory, String matching)
+      throws IOException, InterruptedException {
     this.adminRestClient = adminRestClient;
     mail.start();
     for (String type : HEADLINES.keySet()) {

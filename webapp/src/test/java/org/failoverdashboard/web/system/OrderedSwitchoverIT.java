@@ -87,7 +87,8 @@ final class OrderedSwitchoverIT {
     String id = operation.path("id").asText();
     String incident = operation.path("incident").asText();
 
-    JsonNode events = adminRestClient.get("/events?limit=200&correlation=" + id).json().path("items");
+    JsonNode events =
+        adminRestClient.get("/events?limit=200&correlation=" + id).json().path("items");
 
     assertThat(first(events, "operation.ordered").path("id").asText()).isEqualTo(id);
     assertThat(first(events, "incident.ordered").path("id").asText()).isEqualTo(incident);
@@ -119,7 +120,8 @@ final class OrderedSwitchoverIT {
 
   private void assertIncident(JsonNode operation, LabNode from, LabNode to)
       throws IOException, InterruptedException {
-    JsonNode incident = adminRestClient.get("/incidents/" + operation.path("incident").asText()).json();
+    JsonNode incident =
+        adminRestClient.get("/incidents/" + operation.path("incident").asText()).json();
     assertThat(incident.path("kind").asText()).isEqualTo("SWITCHOVER");
     assertThat(incident.path("old_primary").asText()).isEqualTo(from.name());
     assertThat(incident.path("new_primary").asText()).isEqualTo(to.name());
@@ -155,7 +157,9 @@ final class OrderedSwitchoverIT {
     assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
     try {
       JsonNode operation =
-          ended(adminRestClient.post("/clusters/catalog/switchover", JSON, "{\"reason\": \"while paused\"}"));
+          ended(
+              adminRestClient.post(
+                  "/clusters/catalog/switchover", JSON, "{\"reason\": \"while paused\"}"));
 
       assertThat(operation.path("state").asText()).isEqualTo("REFUSED");
       assertThat(operation.path("outcome").asText()).contains("paused");
@@ -240,9 +244,11 @@ final class OrderedSwitchoverIT {
     return adminRestClient.post("/clusters/orders/switchover", JSON, body);
   }
 
-  private AdminRestClient.Answer keyed(String key, String body) throws IOException, InterruptedException {
+  private AdminRestClient.Answer keyed(String key, String body)
+      throws IOException, InterruptedException {
     return adminRestClient.send(
-        adminRestClient.to("/clusters/catalog/switchover")
+        adminRestClient
+            .to("/clusters/catalog/switchover")
             .header("Content-Type", JSON)
             .header("Idempotency-Key", key)
             .POST(BodyPublishers.ofString(body)));

@@ -44,7 +44,8 @@ final class PatroniOrdersIT {
                 "- name: far\n",
                 "- name: far\n    patroni: http://op:s:t@{host}:%d\n"
                     .formatted(patroni.getAddress().getPort()));
-    AdminRestClient.Answer answer = adminRestClient.post("/inventory/import", "application/yaml", document);
+    AdminRestClient.Answer answer =
+        adminRestClient.post("/inventory/import", "application/yaml", document);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
   }
 

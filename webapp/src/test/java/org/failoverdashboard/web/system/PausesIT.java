@@ -26,11 +26,13 @@ final class PausesIT extends UnchangedInventory {
   void pausingAClusterIsSeenAtOnce() throws IOException, InterruptedException {
     assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
     try {
-      assertThat(adminRestClient.get("/clusters/catalog").json().path("paused").asBoolean()).isTrue();
+      assertThat(adminRestClient.get("/clusters/catalog").json().path("paused").asBoolean())
+          .isTrue();
       assertThat(adminRestClient.get("/clusters/catalog/explain").json().findValuesAsText("reason"))
           .contains("the cluster is paused by an operator (admin: a new kernel)");
     } finally {
-      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status()).isEqualTo(200);
+      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status())
+          .isEqualTo(200);
     }
     awaitTold(
         "cluster:catalog",
@@ -65,7 +67,8 @@ final class PausesIT extends UnchangedInventory {
 
       assertThat(paused).isEqualTo("admin: a new kernel");
     } finally {
-      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status()).isEqualTo(200);
+      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status())
+          .isEqualTo(200);
     }
   }
 
@@ -73,10 +76,14 @@ final class PausesIT extends UnchangedInventory {
   void aNodeInMaintenanceIsNoCandidateAndItIsToldWhy() throws IOException, InterruptedException {
     LabNode standby = standbyOf(system.orders());
     String path = "/clusters/orders/nodes/" + standby.name() + "/maintenance";
-    assertThat(adminRestClient.post(path, JSON, "{\"on\": true, \"reason\": \"a new kernel\"}").status())
+    assertThat(
+            adminRestClient
+                .post(path, JSON, "{\"on\": true, \"reason\": \"a new kernel\"}")
+                .status())
         .isEqualTo(200);
     try {
-      assertThat(adminRestClient.get("/clusters/orders/explain").json().findValuesAsText("blocked_by"))
+      assertThat(
+              adminRestClient.get("/clusters/orders/explain").json().findValuesAsText("blocked_by"))
           .contains("is in maintenance (admin: a new kernel)");
     } finally {
       assertThat(adminRestClient.post(path, JSON, "{\"on\": false, \"reason\": \"done\"}").status())

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,8 @@ class ReadReplicaIT {
       assertThat(adminRestClient.get("/audit").header(HEADER)).isEqualTo("primary");
 
       standby = standby(Objects.requireNonNull(dashboardServer.database()));
-      system.await("answers from the replica", () -> readFrom(adminRestClient, "replica; behind-ms="));
+      system.await(
+          "answers from the replica", () -> readFrom(adminRestClient, "replica; behind-ms="));
       assertThat(adminRestClient.get("/reliability").header(HEADER)).startsWith("replica");
       assertThat(adminRestClient.get("/regions").header(HEADER)).isEmpty();
       assertThat(page(adminRestClient)).contains("Read from the replica, at most ");
@@ -48,7 +49,8 @@ class ReadReplicaIT {
       standby.killHost();
       assertThat(adminRestClient.get("/audit").status()).isEqualTo(200);
       system.await("answers from the primary", () -> readFrom(adminRestClient, "primary"));
-      assertThat(page(adminRestClient)).contains("Read from the primary: the replica cannot be used");
+      assertThat(page(adminRestClient))
+          .contains("Read from the primary: the replica cannot be used");
     } finally {
       if (standby != null) {
         standby.close();
@@ -59,7 +61,8 @@ class ReadReplicaIT {
 
   private static Optional<String> readFrom(AdminRestClient adminRestClient, String which) {
     try {
-      return Optional.of(adminRestClient.get("/audit").header(HEADER)).filter(said -> said.startsWith(which));
+      return Optional.of(adminRestClient.get("/audit").header(HEADER))
+          .filter(said -> said.startsWith(which));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -68,7 +71,8 @@ class ReadReplicaIT {
     }
   }
 
-  private static String page(AdminRestClient adminRestClient) throws IOException, InterruptedException {
+  private static String page(AdminRestClient adminRestClient)
+      throws IOException, InterruptedException {
     return adminRestClient.page("/audit").text();
   }
 

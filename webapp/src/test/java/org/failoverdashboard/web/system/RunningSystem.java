@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabDashboard;
-import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 
@@ -49,7 +49,8 @@ public final class RunningSystem {
   private final int agentPort;
   private final Time time;
 
-  private RunningSystem(LabDashboard program, Path directory, WebhookInbox inbox, int agentPort, Time time) {
+  private RunningSystem(
+      LabDashboard program, Path directory, WebhookInbox inbox, int agentPort, Time time) {
     this.program = program;
     this.directory = directory;
     this.inbox = inbox;

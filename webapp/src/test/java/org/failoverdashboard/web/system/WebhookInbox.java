@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.common.time.SystemTime;
 
 /** A webhook receiver that returns 204 or a configured status. */
 public final class WebhookInbox implements AutoCloseable {

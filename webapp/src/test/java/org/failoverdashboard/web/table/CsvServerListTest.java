@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.List;
 import java.util.Objects;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -230,13 +230,17 @@ class CsvServerListTest {
                 .regions())
         .containsExactly(new RegionForm("fra", "Frankfurt", 50.1, 8.7, "eu", List.of("old")));
     assertThat(
-            CsvServerList.read("cluster,node,role\nbilling,billing-iad,standby\nbilling,new,standby")
+            CsvServerList.read(
+                    "cluster,node,role\nbilling,billing-iad,standby\nbilling,new,standby")
                 .mergeInto(new InventoryForm(null, List.of(before)))
                 .clusters())
         .singleElement()
         .satisfies(
             after -> assertThat(after.nodes()).extracting("host").containsExactly("b", "new"));
-    assertThat(CsvServerList.read(PLAIN).mergeInto(new InventoryForm(null, List.of(before))).clusters())
+    assertThat(
+            CsvServerList.read(PLAIN)
+                .mergeInto(new InventoryForm(null, List.of(before)))
+                .clusters())
         .singleElement()
         .satisfies(after -> {
           assertThat(after.policy()).isEqualTo(policy);

@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.List;
-import org.failoverdashboard.alerting.api.AlertingForm;
-import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
+import org.failoverdashboard.alerting.api.AlertingForm;
+import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,7 +127,8 @@ class InventoryYamlTest {
             15,
             List.of("lead"));
     NamedChannel pager = new NamedChannel("pager", "pagerduty", null, "a key", null, null, null);
-    ConfigurationDocument document = new ConfigurationDocument(null, null, new AlertingForm(List.of(pager), List.of(route)));
+    ConfigurationDocument document =
+        new ConfigurationDocument(null, null, new AlertingForm(List.of(pager), List.of(route)));
 
     String written = new String(InventoryYaml.write(document), UTF_8);
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /**
  * Creates, rotates and revokes API keys. Each change is recorded as an event and applies

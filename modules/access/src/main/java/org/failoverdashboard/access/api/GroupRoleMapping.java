@@ -94,7 +94,9 @@ public record GroupRoleMapping(Map<String, List<RoleGrant>> byGroup) {
   /** Returns the mapping in configuration syntax. */
   @Override
   public String toString() {
-    return byGroup.entrySet().stream().map(GroupRoleMapping::written).collect(Collectors.joining("; "));
+    return byGroup.entrySet().stream()
+        .map(GroupRoleMapping::written)
+        .collect(Collectors.joining("; "));
   }
 
   private static String written(Map.Entry<String, List<RoleGrant>> each) {

@@ -34,8 +34,8 @@ public interface SessionService {
    * Starts a session for an external user. It must be stored so that the identity provider can end
    * it.
    *
-   * @param life at most {@link #MAX_LIFETIME}; limits how long permissions removed at the provider stay in
-   *     effect
+   * @param life at most {@link #MAX_LIFETIME}; limits how long permissions removed at the provider
+   *     stay in effect
    * @param oidcSession null if the provider cannot end sessions
    * @throws ControlDatabaseException if the control database is unavailable
    */

@@ -3,8 +3,8 @@ package org.failoverdashboard.access.api;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /**
  * Manages user accounts. Each change is recorded as an event and reaches all instances within a few

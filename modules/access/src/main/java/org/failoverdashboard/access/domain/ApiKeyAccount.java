@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.ApiKey;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.jspecify.annotations.Nullable;
 
 /**

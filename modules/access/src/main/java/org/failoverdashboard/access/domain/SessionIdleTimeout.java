@@ -13,7 +13,10 @@ import org.failoverdashboard.access.api.TokenSigningKeys;
 public record SessionIdleTimeout(Duration length) {
   private static final DurationSetting SETTING =
       new DurationSetting(
-          "FAILOVER_SESSION_IDLE", Duration.ofHours(2), Duration.ofMinutes(15), SessionService.MAX_LIFETIME);
+          "FAILOVER_SESSION_IDLE",
+          Duration.ofHours(2),
+          Duration.ofMinutes(15),
+          SessionService.MAX_LIFETIME);
 
   /**
    * @param text the configured value; empty for two hours

@@ -2,8 +2,8 @@ package org.failoverdashboard.access.domain;
 
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.User;
 import org.jspecify.annotations.Nullable;
 

@@ -73,7 +73,8 @@ public record UserAccounts(Map<String, UserAccount> byName) {
             byName.values().stream()
                 .filter(each -> !each.name().equals(name))
                 .collect(Collectors.toMap(UserAccount::name, Function.identity())));
-    return adminAvailability(now) == AdminAvailability.LASTING && others.adminAvailability(now) != AdminAvailability.LASTING;
+    return adminAvailability(now) == AdminAvailability.LASTING
+        && others.adminAvailability(now) != AdminAvailability.LASTING;
   }
 
   /** How reliably a local administrator can sign in, from least to most reliable. */

@@ -12,11 +12,11 @@ import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.SessionService;
-import org.failoverdashboard.access.domain.UserAccount;
-import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.PasswordHashCost;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
+import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.time.Time;
 
@@ -28,7 +28,8 @@ class AccessBeans {
 
   @Produces
   @Singleton
-  PasswordHashCost hashCost(@ConfigProperty(name = "failover.password.iterations") Optional<String> text) {
+  PasswordHashCost hashCost(
+      @ConfigProperty(name = "failover.password.iterations") Optional<String> text) {
     return PasswordHashCost.of(text);
   }
 
@@ -72,7 +73,11 @@ class AccessBeans {
   }
 
   /** Reads the settings eagerly, so that an invalid one is reported at startup. */
-  void started(@Observes Startup startup, TemporaryPasswordPolicy given, SessionIdleTimeout idle, PasswordHashCost cost) {
+  void started(
+      @Observes Startup startup,
+      TemporaryPasswordPolicy given,
+      SessionIdleTimeout idle,
+      PasswordHashCost cost) {
     LOG.log(
         System.Logger.Level.DEBUG,
         "Temporary passwords expire after {0}, idle sessions after {1}",
@@ -88,7 +93,8 @@ class AccessBeans {
     }
   }
 
-  void ready(@Observes ControlDatabaseReady ready, AccountCache accountCache, InitialAdminCreator first) {
+  void ready(
+      @Observes ControlDatabaseReady ready, AccountCache accountCache, InitialAdminCreator first) {
     if (accountCache.configured() == null) {
       first.createIfNoUserExists();
     }

@@ -7,11 +7,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.IdentityResolver;
+import org.failoverdashboard.access.domain.ApiKeyAccount;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
-import org.failoverdashboard.access.domain.ApiKeyAccount;
 import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 

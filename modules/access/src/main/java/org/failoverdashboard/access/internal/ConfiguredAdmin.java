@@ -7,8 +7,8 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.domain.UserAccount;
 
 /**

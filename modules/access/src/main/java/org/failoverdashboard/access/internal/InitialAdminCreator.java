@@ -6,8 +6,8 @@ import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 

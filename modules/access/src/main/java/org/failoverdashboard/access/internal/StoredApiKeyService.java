@@ -14,8 +14,8 @@ import org.failoverdashboard.access.api.ApiKeyForm;
 import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.NewApiKey;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
-import org.failoverdashboard.access.domain.ValidatedApiKeyForm;
 import org.failoverdashboard.access.domain.ApiKeySecret;
+import org.failoverdashboard.access.domain.ValidatedApiKeyForm;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
@@ -56,7 +56,8 @@ public class StoredApiKeyService implements ApiKeyService {
             wanted.expiresAt(now));
     ApiKeyAccount made =
         writeAndRefresh(() ->
-            store.create(key, account -> recordEvent("access.key.created", by, account, " was created")));
+            store.create(
+                key, account -> recordEvent("access.key.created", by, account, " was created")));
     return new NewApiKey(made.key(), secret.text());
   }
 
@@ -84,7 +85,9 @@ public class StoredApiKeyService implements ApiKeyService {
   public void revoke(UUID id, Actor by) {
     writeAndRefresh(() ->
         store.change(
-            id, _ -> false, account -> recordEvent("access.key.revoked", by, account, " was revoked")));
+            id,
+            _ -> false,
+            account -> recordEvent("access.key.revoked", by, account, " was revoked")));
   }
 
   private <T> T writeAndRefresh(Supplier<T> question) {

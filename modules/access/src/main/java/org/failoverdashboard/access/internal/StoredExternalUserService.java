@@ -4,9 +4,9 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.ExternalUserService.RegistrationResult;
-import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.common.ControlDatabase;
@@ -39,9 +39,18 @@ public class StoredExternalUserService implements ExternalUserService {
 
   private void recordEvent(UserStore.ExternalRegistration externalRegistration, ExternalUser who) {
     if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.FIRST) {
-      recordEvent("access.person.arrived", externalRegistration.name(), " signed in for the first time", who);
-    } else if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.AGAIN && externalRegistration.changed()) {
-      recordEvent("access.person.regrouped", externalRegistration.name(), " has different permissions", who);
+      recordEvent(
+          "access.person.arrived",
+          externalRegistration.name(),
+          " signed in for the first time",
+          who);
+    } else if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.AGAIN
+        && externalRegistration.changed()) {
+      recordEvent(
+          "access.person.regrouped",
+          externalRegistration.name(),
+          " has different permissions",
+          who);
     }
   }
 

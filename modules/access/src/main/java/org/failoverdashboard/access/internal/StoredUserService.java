@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.access.api.UserForm;
-import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.api.UserService;
 import org.failoverdashboard.access.domain.PasswordRules;
-import org.failoverdashboard.access.domain.UserFormValidator;
 import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
+import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.domain.UserFormValidator;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
@@ -54,11 +54,13 @@ public class StoredUserService implements UserService {
     String hash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
     PersonEntity person =
-        new PersonEntity(idGenerator.next(), name, hash, UserFormValidator.grants(form.grants()), now);
+        new PersonEntity(
+            idGenerator.next(), name, hash, UserFormValidator.grants(form.grants()), now);
     person.assignTemporaryPassword(hash, given.ends(now));
     writeAndRefresh(() ->
         store.create(
-            person, () -> recordEvent("access.person.created", by, name + " was added as a user", name)));
+            person,
+            () -> recordEvent("access.person.created", by, name + " was added as a user", name)));
   }
 
   @Override
@@ -146,7 +148,11 @@ public class StoredUserService implements UserService {
       String name, Predicate<PersonEntity> change, String type, Actor by, String reason) {
     writeAndRefresh(() ->
         store.change(
-            name, change, accountCache.configured(), time.now(), () -> recordEvent(type, by, reason, name)));
+            name,
+            change,
+            accountCache.configured(),
+            time.now(),
+            () -> recordEvent(type, by, reason, name)));
   }
 
   private void refuseConfigured(String name, String reason) {

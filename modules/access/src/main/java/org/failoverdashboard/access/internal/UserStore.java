@@ -103,7 +103,8 @@ public class UserStore {
   }
 
   @Transactional
-  ExternalRegistration register(ExternalUser who, UUID id, Instant now, Consumer<ExternalRegistration> telling) {
+  ExternalRegistration register(
+      ExternalUser who, UUID id, Instant now, Consumer<ExternalRegistration> telling) {
     lock();
     ExternalRegistration externalRegistration = register(who, id, now);
     telling.accept(externalRegistration);
@@ -120,7 +121,8 @@ public class UserStore {
       PersonEntity person = known.getFirst();
       boolean changed = person.updateGrants(who.grants());
       if (person.isDisabled()) {
-        return new ExternalRegistration(ExternalRegistration.Arrived.DISABLED, person.name(), changed);
+        return new ExternalRegistration(
+            ExternalRegistration.Arrived.DISABLED, person.name(), changed);
       }
       person.signedIn(now);
       return new ExternalRegistration(ExternalRegistration.Arrived.AGAIN, person.name(), changed);
@@ -144,7 +146,9 @@ public class UserStore {
   boolean revokeAllPermissions(String issuer, String subject, Consumer<String> telling) {
     lock();
     List<PersonEntity> lost =
-        findExternal(issuer, subject).stream().filter(person -> person.updateGrants(List.of())).toList();
+        findExternal(issuer, subject).stream()
+            .filter(person -> person.updateGrants(List.of()))
+            .toList();
     lost.forEach(person -> {
       person.endAllTokens();
       telling.accept(person.name());

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class GroupRoleMappingTest {
   @Test
   void combinesTheGrantsOfAllGroups() throws Exception {
-    GroupRoleMapping map = GroupRoleMapping.parse(" dba = admin ; on call=operator;orders=viewer operator:orders;; ");
+    GroupRoleMapping map =
+        GroupRoleMapping.parse(" dba = admin ; on call=operator;orders=viewer operator:orders;; ");
 
     assertThat(written(map, "on call", "orders", "unknown"))
         .containsExactly("operator", "viewer", "operator:orders");
@@ -27,7 +28,8 @@ final class GroupRoleMappingTest {
 
   @Test
   void itIsWrittenAsItIsRead() throws Exception {
-    assertThat(GroupRoleMapping.parse("a=viewer operator:orders")).hasToString("a=viewer operator:orders");
+    assertThat(GroupRoleMapping.parse("a=viewer operator:orders"))
+        .hasToString("a=viewer operator:orders");
   }
 
   @ParameterizedTest

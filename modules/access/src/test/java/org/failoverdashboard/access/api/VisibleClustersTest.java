@@ -56,8 +56,10 @@ class VisibleClustersTest {
   void theMarkTellsPartsApartAndNamesNobody() {
     VisibleClusters one = VisibleClusters.only(Set.of("orders", "catalog"));
 
-    assertThat(one.fingerprint()).isEqualTo(VisibleClusters.only(Set.of("catalog", "orders")).fingerprint());
-    assertThat(one.fingerprint()).isNotEqualTo(VisibleClusters.only(Set.of("orders")).fingerprint());
+    assertThat(one.fingerprint())
+        .isEqualTo(VisibleClusters.only(Set.of("catalog", "orders")).fingerprint());
+    assertThat(one.fingerprint())
+        .isNotEqualTo(VisibleClusters.only(Set.of("orders")).fingerprint());
     assertThat(one.fingerprint()).doesNotContain("orders").isNotEmpty();
     assertThat(VisibleClusters.EVERYTHING.fingerprint()).isEmpty();
   }

@@ -19,8 +19,10 @@ class SessionIdleTimeoutTest {
   void twoHoursUnlessSaidOtherwise() {
     assertThat(SessionIdleTimeout.of(Optional.empty()).length()).isEqualTo(Duration.ofHours(2));
     assertThat(SessionIdleTimeout.of(Optional.of("  ")).length()).isEqualTo(Duration.ofHours(2));
-    assertThat(SessionIdleTimeout.of(Optional.of(" PT15M ")).length()).isEqualTo(Duration.ofMinutes(15));
-    assertThat(SessionIdleTimeout.of(Optional.of("PT12H")).length()).isEqualTo(Duration.ofHours(12));
+    assertThat(SessionIdleTimeout.of(Optional.of(" PT15M ")).length())
+        .isEqualTo(Duration.ofMinutes(15));
+    assertThat(SessionIdleTimeout.of(Optional.of("PT12H")).length())
+        .isEqualTo(Duration.ofHours(12));
   }
 
   @ParameterizedTest

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.domain.UserAccounts.AdminAvailability;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,8 @@ class UserAccountsTest {
   void anAdministratorWhosePasswordEndsIsNotOneToRelyOn() {
     assertThat(admins(admin("first", null))).isEqualTo(AdminAvailability.LASTING);
     assertThat(admins(admin("second", SOON))).isEqualTo(AdminAvailability.GIVEN);
-    assertThat(admins(admin("first", null), admin("second", SOON))).isEqualTo(AdminAvailability.LASTING);
+    assertThat(admins(admin("first", null), admin("second", SOON)))
+        .isEqualTo(AdminAvailability.LASTING);
   }
 
   @Test
@@ -26,11 +27,14 @@ class UserAccountsTest {
     UserAccount first = admin("first", null);
 
     assertThat(admins()).isEqualTo(AdminAvailability.NONE);
-    assertThat(admins(account("off", Role.ADMIN, true, null, null))).isEqualTo(AdminAvailability.NONE);
+    assertThat(admins(account("off", Role.ADMIN, true, null, null)))
+        .isEqualTo(AdminAvailability.NONE);
     assertThat(admins(account("sso", Role.ADMIN, false, "https://sso", null)))
         .isEqualTo(AdminAvailability.NONE);
-    assertThat(admins(account("vera", Role.VIEWER, false, null, null))).isEqualTo(AdminAvailability.NONE);
-    assertThat(UserAccounts.of(List.of(), first).adminAvailability(NOW)).isEqualTo(AdminAvailability.LASTING);
+    assertThat(admins(account("vera", Role.VIEWER, false, null, null)))
+        .isEqualTo(AdminAvailability.NONE);
+    assertThat(UserAccounts.of(List.of(), first).adminAvailability(NOW))
+        .isEqualTo(AdminAvailability.LASTING);
   }
 
   /** The first one goes only after the second has made the password their own. */
@@ -70,9 +74,12 @@ class UserAccountsTest {
     UserAccount second = admin("second", null);
     UserAccount given = admin("given", SOON);
 
-    assertThat(UserAccounts.of(List.of(first, given), null).isLastPermanentAdmin("first", NOW)).isTrue();
-    assertThat(UserAccounts.of(List.of(first, given), null).isLastPermanentAdmin("given", NOW)).isFalse();
-    assertThat(UserAccounts.of(List.of(first, second), null).isLastPermanentAdmin("first", NOW)).isFalse();
+    assertThat(UserAccounts.of(List.of(first, given), null).isLastPermanentAdmin("first", NOW))
+        .isTrue();
+    assertThat(UserAccounts.of(List.of(first, given), null).isLastPermanentAdmin("given", NOW))
+        .isFalse();
+    assertThat(UserAccounts.of(List.of(first, second), null).isLastPermanentAdmin("first", NOW))
+        .isFalse();
     assertThat(UserAccounts.of(List.of(given), null).isLastPermanentAdmin("given", NOW)).isFalse();
   }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.Arrays;
 import java.util.List;
+import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.UserForm;
-import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +21,9 @@ class UserFormValidatorTest {
 
   @Test
   void whatIsRightIsTaken() {
-    assertThatCode(
-            () -> UserFormValidator.validateNew(form("jane.doe@example", GOOD, "viewer", "operator:orders")))
+    assertThatCode(() ->
+            UserFormValidator.validateNew(
+                form("jane.doe@example", GOOD, "viewer", "operator:orders")))
         .doesNotThrowAnyException();
     assertThat(UserFormValidator.grants(List.of("viewer", "operator:orders", "viewer")))
         .containsExactly(RoleGrant.everywhere(Role.VIEWER), new RoleGrant(Role.OPERATOR, "orders"));
@@ -36,7 +37,8 @@ class UserFormValidatorTest {
 
   @Test
   void aNameNeverChangesAndAPasswordMayStay() {
-    assertThatCode(() -> UserFormValidator.validateUpdate("jane", new UserForm(null, null, null, true)))
+    assertThatCode(
+            () -> UserFormValidator.validateUpdate("jane", new UserForm(null, null, null, true)))
         .doesNotThrowAnyException();
     InvalidInputException refused =
         catchThrowableOfType(
@@ -59,7 +61,8 @@ class UserFormValidatorTest {
 
   private static List<String> wrong(UserForm form) {
     InvalidInputException refused =
-        catchThrowableOfType(InvalidInputException.class, () -> UserFormValidator.validateNew(form));
+        catchThrowableOfType(
+            InvalidInputException.class, () -> UserFormValidator.validateNew(form));
     return refused.violations().stream().map(Violation::field).toList();
   }
 

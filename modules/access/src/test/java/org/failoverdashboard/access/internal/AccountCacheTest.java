@@ -8,14 +8,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.domain.PasswordHashCost;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.UserAccounts.AdminAvailability;
-import org.failoverdashboard.access.domain.PasswordHashCost;
 import org.failoverdashboard.common.time.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -102,7 +102,8 @@ class AccountCacheTest {
     Identity jane = accountCache.current("jane", 3).orElseThrow();
     Instant now = new SystemTime().now();
 
-    assertThat(accountCache.revalidate(jane.withSession(session(1, now.plusSeconds(60))))).isPresent();
+    assertThat(accountCache.revalidate(jane.withSession(session(1, now.plusSeconds(60)))))
+        .isPresent();
     assertThat(accountCache.revalidate(jane.withSession(session(1, now)))).isEmpty();
   }
 
@@ -203,7 +204,8 @@ class AccountCacheTest {
 
     assertThat(accountCache.byPassword("jane~company", "")).isEmpty();
     assertThat(accountCache.current("jane~company", 1)).isPresent();
-    assertThat(accountCache.accounts().adminAvailability(new SystemTime().now())).isEqualTo(AdminAvailability.NONE);
+    assertThat(accountCache.accounts().adminAvailability(new SystemTime().now()))
+        .isEqualTo(AdminAvailability.NONE);
   }
 
   @Test
@@ -214,9 +216,12 @@ class AccountCacheTest {
     stored.add(account("jane", "one", false, 0));
     AccountCache accountCache = directory(null);
 
-    assertThat(accountCache.byPassword("late", "one").map(accountCache::isPasswordExpired)).contains(true);
-    assertThat(accountCache.byPassword("early", "one").map(accountCache::isPasswordExpired)).contains(false);
-    assertThat(accountCache.byPassword("jane", "one").map(accountCache::isPasswordExpired)).contains(false);
+    assertThat(accountCache.byPassword("late", "one").map(accountCache::isPasswordExpired))
+        .contains(true);
+    assertThat(accountCache.byPassword("early", "one").map(accountCache::isPasswordExpired))
+        .contains(false);
+    assertThat(accountCache.byPassword("jane", "one").map(accountCache::isPasswordExpired))
+        .contains(false);
   }
 
   private static UserAccount given(String name, @Nullable Instant ends) {

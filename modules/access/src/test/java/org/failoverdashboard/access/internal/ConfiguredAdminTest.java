@@ -2,8 +2,8 @@ package org.failoverdashboard.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.PasswordHashCost;
+import org.failoverdashboard.access.domain.UserAccount;
 import org.junit.jupiter.api.Test;
 
 class ConfiguredAdminTest {

@@ -24,7 +24,8 @@ public record AlertScope(
     List<String> kinds,
     List<String> severities,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> subjects) {
-  public static final AlertScope ALL = new AlertScope(List.of(), List.of(), List.of(), List.of(), List.of());
+  public static final AlertScope ALL =
+      new AlertScope(List.of(), List.of(), List.of(), List.of(), List.of());
 
   /** Creates a scope that matches any subject. */
   public AlertScope(

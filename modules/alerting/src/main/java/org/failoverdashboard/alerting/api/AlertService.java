@@ -27,8 +27,7 @@ public interface AlertService {
    * related incident is assigned to the same user.
    *
    * @param reason optional
-   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is too
-   *     long
+   * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is too long
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the alert does not
    *     exist
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the alert is

@@ -2,14 +2,14 @@ package org.failoverdashboard.alerting.api;
 
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Manages notification channels, routes and silences. Invalid input causes {@link
- * org.failoverdashboard.common.errors.InvalidInputException}; an unknown name or id causes
- * {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
+ * org.failoverdashboard.common.errors.InvalidInputException}; an unknown name or id causes {@link
+ * org.failoverdashboard.regions.api.errors.NotInInventoryException}.
  */
 public interface ChannelService {
   /** The result of a test notification: whether it was accepted, and a readable message. */

@@ -111,8 +111,10 @@ public final class AlertEvaluator {
    * Whether an alert must notify despite the incident's assignment. A user who took the incident
    * much earlier may not know that it got worse.
    */
-  public static boolean needsOwnAcknowledgment(Severity severity, Instant openedAt, Assignee assignee) {
-    return severity == Severity.CRITICAL && openedAt.isAfter(assignee.since().plus(ASSIGNMENT_WINDOW));
+  public static boolean needsOwnAcknowledgment(
+      Severity severity, Instant openedAt, Assignee assignee) {
+    return severity == Severity.CRITICAL
+        && openedAt.isAfter(assignee.since().plus(ASSIGNMENT_WINDOW));
   }
 
   private static @Nullable Assignee holder(String kind, @Nullable Incident incident) {
@@ -150,7 +152,8 @@ public final class AlertEvaluator {
     /**
      * @param holder the assignee of the related incident, or null
      */
-    record Opened(AlertRule kind, AlertMatch hit, @Nullable Assignee holder) implements AlertChange {
+    record Opened(AlertRule kind, AlertMatch hit, @Nullable Assignee holder)
+        implements AlertChange {
       /** Opens an unacknowledged alert. */
       public Opened(AlertRule kind, AlertMatch hit) {
         this(kind, hit, null);

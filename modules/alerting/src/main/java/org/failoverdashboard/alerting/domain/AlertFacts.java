@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +77,8 @@ public record AlertFacts(
 
   private static boolean wasRecentlyMissed(ScheduledSwitchover one, Instant now) {
     Instant ended = one.endedAt();
-    return ended != null && !ended.isBefore(one.beginsAt()) && ended.plus(MISSED_ALERT_DURATION).isAfter(now);
+    return ended != null
+        && !ended.isBefore(one.beginsAt())
+        && ended.plus(MISSED_ALERT_DURATION).isAfter(now);
   }
 }

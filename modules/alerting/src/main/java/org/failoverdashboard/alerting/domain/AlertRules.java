@@ -21,10 +21,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -32,7 +33,6 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -526,7 +526,8 @@ public final class AlertRules {
     return seen -> seen.clusters().stream().flatMap(watched -> found.apply(watched).stream());
   }
 
-  private static Function<AlertFacts, Stream<AlertMatch>> diagnosed(Predicate<Diagnosis.Kind> kinds) {
+  private static Function<AlertFacts, Stream<AlertMatch>> diagnosed(
+      Predicate<Diagnosis.Kind> kinds) {
     return clusters(watched ->
         Optional.of(watched)
             .filter(it -> kinds.test(it.diagnosis()))
@@ -546,7 +547,9 @@ public final class AlertRules {
 
   /** Matches failovers only, because switchovers and drills are intentional. */
   private static Function<AlertFacts, Stream<AlertMatch>> incidents(
-      Predicate<ClusterAlertFacts> of, Predicate<Incident> wanted, Function<Incident, String> told) {
+      Predicate<ClusterAlertFacts> of,
+      Predicate<Incident> wanted,
+      Function<Incident, String> told) {
     return clusters(watched ->
         watched.incidents().stream()
             .filter(incident -> of.test(watched))
@@ -667,8 +670,10 @@ public final class AlertRules {
         .flatMap(watched -> unavailableStandbyMatch(watched, seen.closed()).stream());
   }
 
-  private static Optional<AlertMatch> unavailableStandbyMatch(ClusterAlertFacts watched, Set<String> closed) {
-    List<NodeView> away = unavailableStandbys(watched).filter(it -> !closed.contains(it.region())).toList();
+  private static Optional<AlertMatch> unavailableStandbyMatch(
+      ClusterAlertFacts watched, Set<String> closed) {
+    List<NodeView> away =
+        unavailableStandbys(watched).filter(it -> !closed.contains(it.region())).toList();
     return !away.isEmpty() && watched.standbys().anyMatch(ClusterAlertFacts::streams)
         ? Optional.of(watched.at(away.getFirst().name(), "Standby unavailable: " + names(away)))
         : Optional.empty();
@@ -798,7 +803,8 @@ public final class AlertRules {
     return regions(clusters.stream()).entrySet().stream()
         .filter(region -> nodesInService(region).count() > 1)
         .filter(region ->
-            nodesInService(region).filter(NodeView::unresponsive).count() * 2 > nodesInService(region).count())
+            nodesInService(region).filter(NodeView::unresponsive).count() * 2
+                > nodesInService(region).count())
         .map(Map.Entry::getKey)
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -840,7 +846,9 @@ public final class AlertRules {
   /** Joins names, truncated to fit a phone notification. */
   static String abbreviate(List<String> names) {
     String first = names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
-    return names.size() > MAX_NAMES ? first + " and " + (names.size() - MAX_NAMES) + " more" : first;
+    return names.size() > MAX_NAMES
+        ? first + " and " + (names.size() - MAX_NAMES) + " more"
+        : first;
   }
 
   private static String sentence(String evidence) {

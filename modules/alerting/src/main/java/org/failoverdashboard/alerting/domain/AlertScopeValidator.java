@@ -28,7 +28,8 @@ public final class AlertScopeValidator {
    * @param channels all existing channel names
    * @throws InvalidInputException with all violations
    */
-  public static List<AlertRoute> routes(@Nullable List<@Nullable AlertRoute> routes, Set<String> channels) {
+  public static List<AlertRoute> routes(
+      @Nullable List<@Nullable AlertRoute> routes, Set<String> channels) {
     if (routes == null) {
       throw new InvalidInputException(
           "", "The request has no body. Send a list of routes, which may be empty.");

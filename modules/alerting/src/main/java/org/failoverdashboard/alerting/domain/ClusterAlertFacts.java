@@ -32,7 +32,8 @@ public record ClusterAlertFacts(
     @Nullable LatencyBaseline usual,
     @Nullable Duration commit) {
   /** Creates the state without latency data. */
-  public ClusterAlertFacts(ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
+  public ClusterAlertFacts(
+      ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
     this(view, readiness, incidents, null, null);
   }
 

@@ -112,7 +112,9 @@ public record NotificationFormatter(String root) {
     body.put("status", status(notification.isOver()));
     body.put("receiver", channel);
     body.put("groupLabels", Map.of());
-    body.put("commonLabels", common(notification.alerts().stream().map(NotificationFormatter::labels).toList()));
+    body.put(
+        "commonLabels",
+        common(notification.alerts().stream().map(NotificationFormatter::labels).toList()));
     body.put("commonAnnotations", Map.of("summary", notification.headline()));
     body.put("externalURL", root);
     body.put("alerts", alerts);
@@ -196,14 +198,22 @@ public record NotificationFormatter(String root) {
     attachment.put("color", colour(notification));
     attachment.put("fallback", escaped(notification.headline()));
     attachment.put(
-        "text", text(notification).stream().map(NotificationFormatter::escaped).collect(Collectors.joining("\n")));
+        "text",
+        text(notification).stream()
+            .map(NotificationFormatter::escaped)
+            .collect(Collectors.joining("\n")));
     attachment.put("mrkdwn_in", List.of());
     if (!link.isEmpty()) {
       attachment.put("title", "Open in the dashboard");
       attachment.put("title_link", link);
     }
     return Map.of(
-        "text", escaped(notification.headline()), "mrkdwn", false, "attachments", List.of(attachment));
+        "text",
+        escaped(notification.headline()),
+        "mrkdwn",
+        false,
+        "attachments",
+        List.of(attachment));
   }
 
   /** Escapes text for Slack and HTML. Slack supports only these three entities. */
@@ -212,7 +222,9 @@ public record NotificationFormatter(String root) {
   }
 
   private static String colour(Notification notification) {
-    return notification.isOver() ? GREEN : notification.severity() == Severity.CRITICAL ? RED : AMBER;
+    return notification.isOver()
+        ? GREEN
+        : notification.severity() == Severity.CRITICAL ? RED : AMBER;
   }
 
   /** Uses text runs because, unlike text blocks, they do not interpret Markdown. */
@@ -222,16 +234,26 @@ public record NotificationFormatter(String root) {
     card.put("type", "AdaptiveCard");
     card.put("version", "1.2");
     String tone =
-        notification.isOver() ? "Good" : notification.severity() == Severity.CRITICAL ? "Attention" : "Warning";
+        notification.isOver()
+            ? "Good"
+            : notification.severity() == Severity.CRITICAL ? "Attention" : "Warning";
     Map<String, Object> headline =
         run(
             Map.of(
-                "type", "TextRun", "text", notification.headline(), "weight", "Bolder", "color", tone));
+                "type",
+                "TextRun",
+                "text",
+                notification.headline(),
+                "weight",
+                "Bolder",
+                "color",
+                tone));
     card.put(
         "body",
         Stream.concat(
                 Stream.of(headline),
-                text(notification).stream().map(line -> run(Map.of("type", "TextRun", "text", line))))
+                text(notification).stream()
+                    .map(line -> run(Map.of("type", "TextRun", "text", line))))
             .toList());
     String link = link(notification);
     if (!link.isEmpty()) {

@@ -15,15 +15,15 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.NotificationChannel;
-import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.AlertScope;
-import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.api.AlertSilence;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
+import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.Notification.Occasion;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 
 /**
  * Determines which notifications are due for each channel. The result depends on stored delivery
@@ -101,7 +101,8 @@ public record NotificationPlanner(
    *     they do not block other alerts
    */
   public List<Notification> due(NotificationChannel channel, Map<UUID, UUID> refused) {
-    List<Alert> news = alerts.stream().filter(alert -> needsFirstNotification(alert, channel)).toList();
+    List<Alert> news =
+        alerts.stream().filter(alert -> needsFirstNotification(alert, channel)).toList();
     Map<UUID, List<Alert>> told = delivered(channel);
     boolean mirror = channel.type() == ChannelType.ALERTMANAGER;
     List<Alert> all = new ArrayList<>(news);
@@ -157,7 +158,10 @@ public record NotificationPlanner(
   }
 
   private List<Notification> incremental(
-      NotificationChannel channel, List<Alert> news, Map<UUID, List<Alert>> told, Predicate<Alert> together) {
+      NotificationChannel channel,
+      List<Alert> news,
+      Map<UUID, List<Alert>> told,
+      Predicate<Alert> together) {
     List<Notification> due = new ArrayList<>();
     if (news.stream().anyMatch(alert -> !alert.openedAt().plus(GROUP_WINDOW).isAfter(now))
         || (isQuiet(channel) && news.stream().anyMatch(this::isUrgent))) {
@@ -169,8 +173,10 @@ public record NotificationPlanner(
   }
 
   /** Adds alerts that are due shortly, so that escalated or suppressed groups stay together. */
-  private List<Alert> withNext(NotificationChannel channel, List<Alert> news, Predicate<Alert> together) {
-    NotificationPlanner soon = new NotificationPlanner(alerts, routeTable, silences, doubtful, now.plus(GROUP_WINDOW));
+  private List<Alert> withNext(
+      NotificationChannel channel, List<Alert> news, Predicate<Alert> together) {
+    NotificationPlanner soon =
+        new NotificationPlanner(alerts, routeTable, silences, doubtful, now.plus(GROUP_WINDOW));
     return alerts.stream()
         .filter(together)
         .filter(alert -> news.contains(alert) || soon.needsFirstNotification(alert, channel))
@@ -217,7 +223,8 @@ public record NotificationPlanner(
     boolean due =
         all.stream()
             .anyMatch(alert -> {
-              Instant last = alert.deliveryTo(channel.name()).map(Alert.DeliveryRecord::lastAt).orElse(null);
+              Instant last =
+                  alert.deliveryTo(channel.name()).map(Alert.DeliveryRecord::lastAt).orElse(null);
               return last == null
                   || !last.plus(RESEND_INTERVAL).isAfter(now)
                   || (alert.resolvedAt() != null && alert.resolvedAt().isAfter(last));
@@ -231,7 +238,8 @@ public record NotificationPlanner(
   private Map<UUID, List<Alert>> delivered(NotificationChannel channel) {
     Map<UUID, List<Alert>> told = new LinkedHashMap<>();
     for (Alert alert : alerts) {
-      Optional<Alert.DeliveryRecord> heard = alert.deliveryTo(channel.name()).filter(it -> !it.over());
+      Optional<Alert.DeliveryRecord> heard =
+          alert.deliveryTo(channel.name()).filter(it -> !it.over());
       heard.ifPresent(it -> told.computeIfAbsent(it.notice(), _ -> new ArrayList<>()).add(alert));
     }
     return told;
@@ -277,7 +285,9 @@ public record NotificationPlanner(
             .filter(lost -> lost.kind().equals(AlertRules.REGION_LOST))
             .filter(lost -> alert.region().equals(lost.region()))
             .filter(lost -> suppresses(lost, alert))
-            .anyMatch(lost -> lost.deliveryTo(channel.name()).isPresent() || needsFirstNotification(lost, channel));
+            .anyMatch(lost ->
+                lost.deliveryTo(channel.name()).isPresent()
+                    || needsFirstNotification(lost, channel));
   }
 
   private boolean suppresses(Alert lost, Alert alert) {
@@ -289,7 +299,8 @@ public record NotificationPlanner(
       return true;
     }
     return lost.isOpen()
-        ? alert.severity() != Severity.CRITICAL || alert.openedAt().plus(SUPPRESSION_PERIOD).isAfter(now)
+        ? alert.severity() != Severity.CRITICAL
+            || alert.openedAt().plus(SUPPRESSION_PERIOD).isAfter(now)
         : end(lost).plus(SUPPRESSION_PERIOD).isAfter(now);
   }
 

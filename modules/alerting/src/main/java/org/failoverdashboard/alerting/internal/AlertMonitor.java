@@ -13,18 +13,20 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
 import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertFacts;
 import org.failoverdashboard.alerting.domain.AlertRules;
-import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
 import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
-import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
-import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RunningInstance;
-import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
@@ -35,9 +37,7 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,7 +140,8 @@ public class AlertMonitor {
         all.stream().filter(observer -> observer.here() && observer.leads()).toList();
     leading.forEach(me ->
         alerts.change(
-            evaluator.evaluate(collectFacts(all), alerts.open(), time.nanoTime()), Actor.observer(me.name())));
+            evaluator.evaluate(collectFacts(all), alerts.open(), time.nanoTime()),
+            Actor.observer(me.name())));
     return !leading.isEmpty();
   }
 

@@ -63,7 +63,8 @@ final class AlertRows {
     return alerts.isEmpty() ? alerts : readDeliveries(connection, alerts);
   }
 
-  private static List<Alert> readDeliveries(Connection connection, List<Alert> alerts) throws SQLException {
+  private static List<Alert> readDeliveries(Connection connection, List<Alert> alerts)
+      throws SQLException {
     Map<UUID, List<Alert.DeliveryRecord>> told = new HashMap<>();
     Sql.each(
         connection,

@@ -15,17 +15,17 @@ import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.network.TrustedCertificates;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 
 /** Produces the CDI beans of the alerting module. */
 @ApplicationScoped
@@ -69,8 +69,10 @@ class AlertingBeans {
       @ConfigProperty(name = "failover.alerts.ca.file") Optional<String> authorities,
       ObjectMapper json,
       Time time) {
-    NotificationFormatter bodies = new NotificationFormatter(root.orElse("").replaceFirst("/+$", ""));
-    SSLContext tls = TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
+    NotificationFormatter bodies =
+        new NotificationFormatter(root.orElse("").replaceFirst("/+$", ""));
+    SSLContext tls =
+        TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     return new NotificationSender(bodies, json, tls, time);
   }
 

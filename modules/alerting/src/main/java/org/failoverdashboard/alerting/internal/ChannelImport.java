@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
-import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelForm;
-import org.failoverdashboard.alerting.api.AlertRoute;
-import org.failoverdashboard.alerting.domain.ChannelTarget;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.AlertScopeValidator;
+import org.failoverdashboard.alerting.domain.ChannelTarget;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
 import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.What;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +162,9 @@ final class ChannelImport implements ImportSection {
       }
     }
     Set<String> there =
-        rows.all(connection).stream().map(NotificationChannel::name).collect(toCollection(LinkedHashSet::new));
+        rows.all(connection).stream()
+            .map(NotificationChannel::name)
+            .collect(toCollection(LinkedHashSet::new));
     List<String> deleted =
         prune && form.channels() != null
             ? there.stream().filter(name -> !named.contains(name)).toList()

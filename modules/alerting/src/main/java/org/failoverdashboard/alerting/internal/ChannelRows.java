@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.NotificationChannel;
-import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.common.postgres.Sql;
@@ -137,7 +137,8 @@ final class ChannelRows {
     try {
       return Optional.of(target(connection, channel.id()));
     } catch (MissingSecretException closed) {
-      Sql.update(connection, MARK_UNREADABLE, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
+      Sql.update(
+          connection, MARK_UNREADABLE, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
       return Optional.empty();
     }
   }
@@ -146,7 +147,8 @@ final class ChannelRows {
    * Returns a channel's target, or empty if this instance cannot decrypt it. No error is recorded,
    * because other instances may have the key.
    */
-  Optional<ChannelTarget> readableHere(Connection connection, NotificationChannel channel) throws SQLException {
+  Optional<ChannelTarget> readableHere(Connection connection, NotificationChannel channel)
+      throws SQLException {
     try {
       return Optional.of(target(connection, channel.id()));
     } catch (MissingSecretException _) {
@@ -159,7 +161,8 @@ final class ChannelRows {
    *
    * @param trouble a message about rejected recipients, or null
    */
-  void resetFailures(Connection connection, UUID channel, @Nullable String trouble) throws SQLException {
+  void resetFailures(Connection connection, UUID channel, @Nullable String trouble)
+      throws SQLException {
     Sql.update(connection, RESET_FAILURES, trouble, channel);
   }
 
@@ -174,10 +177,24 @@ final class ChannelRows {
   }
 
   void recordDelivery(
-      Connection connection, NotificationChannel channel, Notification notification, Alert alert, Instant now, boolean over)
+      Connection connection,
+      NotificationChannel channel,
+      Notification notification,
+      Alert alert,
+      Instant now,
+      boolean over)
       throws SQLException {
     boolean inHand = notification.occasion() == Notification.Occasion.IN_HAND;
-    Sql.update(connection, RECORD_DELIVERY, notification.id(), now, now, inHand, over, alert.id(), channel.id());
+    Sql.update(
+        connection,
+        RECORD_DELIVERY,
+        notification.id(),
+        now,
+        now,
+        inHand,
+        over,
+        alert.id(),
+        channel.id());
   }
 
   List<AlertRoute> routes(Connection connection) throws SQLException {

@@ -89,7 +89,8 @@ final class ChannelValidator {
       return form;
     }
     // A password belongs to its user.
-    boolean sameUser = form.user() == null || ReasonValidator.stripped(form.user()).equals(before.user());
+    boolean sameUser =
+        form.user() == null || ReasonValidator.stripped(form.user()).equals(before.user());
     return new ChannelForm(
         stays ? before.type().name() : form.type(),
         stays ? before.address() : form.address(),

@@ -19,11 +19,11 @@ import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,7 +158,9 @@ final class ControlDatabaseOutageNotifier {
               ? "No failover can be started. "
               : "This instance cannot reach the control database or the leader instance."
                   + " Failover may be impossible. ";
-      notification = new Notification(idGenerator.next(), Notification.Occasion.BEGUN, List.of(alert(effect + reason)));
+      notification =
+          new Notification(
+              idGenerator.next(), Notification.Occasion.BEGUN, List.of(alert(effect + reason)));
     }
     Notification begun = notification;
     known.forEach((channel, target) -> {
@@ -181,7 +183,11 @@ final class ControlDatabaseOutageNotifier {
   private Notification mirrored(Notification begun, String channel) {
     Stream<Alert> others =
         lasting.get().stream()
-            .filter(alert -> alert.deliveryTo(channel).filter(deliveryRecord -> !deliveryRecord.over()).isPresent());
+            .filter(alert ->
+                alert
+                    .deliveryTo(channel)
+                    .filter(deliveryRecord -> !deliveryRecord.over())
+                    .isPresent());
     return new Notification(
         begun.id(), begun.occasion(), Stream.concat(begun.alerts().stream(), others).toList());
   }

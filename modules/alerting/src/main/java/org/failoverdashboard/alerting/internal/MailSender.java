@@ -141,10 +141,12 @@ final class MailSender {
   DeliveryResult send(Notification notification, ChannelTarget target, Instant now) {
     URI server = URI.create(target.address());
     boolean encrypted = server.getScheme().equals("smtps");
-    TimeoutSocketFactory timeoutSocketFactory = new TimeoutSocketFactory(encrypted ? tls.getSocketFactory() : SocketFactory.getDefault());
+    TimeoutSocketFactory timeoutSocketFactory =
+        new TimeoutSocketFactory(encrypted ? tls.getSocketFactory() : SocketFactory.getDefault());
     Properties properties = properties(server, !target.secret().isEmpty());
     properties.put(
-        "mail." + server.getScheme() + (encrypted ? ".ssl.socketFactory" : ".socketFactory"), timeoutSocketFactory);
+        "mail." + server.getScheme() + (encrypted ? ".ssl.socketFactory" : ".socketFactory"),
+        timeoutSocketFactory);
     // A fallback socket would not get the longer timeout for the message data.
     properties.setProperty("mail." + server.getScheme() + ".socketFactory.fallback", "false");
     if (encrypted) {
@@ -172,11 +174,13 @@ final class MailSender {
     } catch (SendFailedException refused) {
       if (count(refused.getValidSentAddresses()) > 0) {
         // A retry would send duplicates to the accepted recipients.
-        String said = "The mail server accepted the message, but not for " + rejectedRecipients(refused);
+        String said =
+            "The mail server accepted the message, but not for " + rejectedRecipients(refused);
         LOG.log(Level.WARNING, said);
         return new DeliveryResult.Delivered(said, said);
       }
-      return new DeliveryResult.Refused("The mail server rejected the message: " + firstLine(refused));
+      return new DeliveryResult.Refused(
+          "The mail server rejected the message: " + firstLine(refused));
     } catch (MessagingException failure) {
       return new DeliveryResult.RetryLater(
           untrusted(failure)
@@ -232,13 +236,19 @@ final class MailSender {
   }
 
   private Message message(
-      Session session, TimeoutSocketFactory timeoutSocketFactory, Notification notification, ChannelTarget target, Instant now)
+      Session session,
+      TimeoutSocketFactory timeoutSocketFactory,
+      Notification notification,
+      ChannelTarget target,
+      Instant now)
       throws MessagingException {
     String thread = "<" + notification.id() + DOMAIN;
     boolean first = notification.occasion() == Notification.Occasion.BEGUN;
     ThreadedMessage threadedMessage =
         new ThreadedMessage(
-            session, first ? thread : "<" + notification.id() + "." + now.toEpochMilli() + DOMAIN, timeoutSocketFactory);
+            session,
+            first ? thread : "<" + notification.id() + "." + now.toEpochMilli() + DOMAIN,
+            timeoutSocketFactory);
     threadedMessage.setFrom(new InternetAddress(target.sender(), true));
     threadedMessage.setRecipients(
         Message.RecipientType.TO, InternetAddress.parse(String.join(",", target.to()), true));

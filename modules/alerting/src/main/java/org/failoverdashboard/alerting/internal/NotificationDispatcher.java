@@ -19,23 +19,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
+import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
-import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
-import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,7 +145,8 @@ final class NotificationDispatcher {
           List<NotificationChannel> due = new ArrayList<>();
           for (NotificationChannel channel : ready) {
             List<Notification> waiting = waiting(notificationPlanner, channel);
-            if (waiting.stream().anyMatch(notification -> awaitingRetry(channel, notification, now).isEmpty())) {
+            if (waiting.stream()
+                .anyMatch(notification -> awaitingRetry(channel, notification, now).isEmpty())) {
               due.add(channel);
             } else if (waiting.isEmpty()
                 && channel.failures() > 0
@@ -173,7 +174,8 @@ final class NotificationDispatcher {
   }
 
   /** Returns all pending notifications, including recently rejected ones. */
-  private List<Notification> waiting(NotificationPlanner notificationPlanner, NotificationChannel channel) {
+  private List<Notification> waiting(
+      NotificationPlanner notificationPlanner, NotificationChannel channel) {
     if (channel.failures() == 0) {
       // The channel may have been edited or tested successfully since the rejection.
       refusals.remove(channel.id());
@@ -192,7 +194,8 @@ final class NotificationDispatcher {
   }
 
   /** Returns the rejection if its retry is not yet due. */
-  private Optional<Refusal> awaitingRetry(NotificationChannel channel, Notification notification, Instant now) {
+  private Optional<Refusal> awaitingRetry(
+      NotificationChannel channel, Notification notification, Instant now) {
     return Optional.ofNullable(refused(channel).get(notification.id()))
         .filter(refusal -> refusal.again().isAfter(now));
   }
@@ -205,11 +208,16 @@ final class NotificationDispatcher {
   private NotificationPlanner notices(Connection connection, Instant now) throws SQLException {
     return new NotificationPlanner(
         // Includes older alerts, because a region failure suppresses alerts that outlast it.
-        AlertRows.read(connection, AlertRows.PENDING, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY.multipliedBy(2))),
+        AlertRows.read(
+            connection,
+            AlertRows.PENDING,
+            now.minus(NotificationPlanner.MAX_DELIVERY_DELAY.multipliedBy(2))),
         AlertRouter.among(
             rows.all(connection).stream().map(NotificationChannel::name).collect(toSet()),
             rows.routes(connection)),
-        NotificationPlanner.silences(rows.silences(connection, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY)), declared.get()),
+        NotificationPlanner.silences(
+            rows.silences(connection, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY)),
+            declared.get()),
         AlertRules.failingRegions(live.clusters()),
         now);
   }
@@ -238,7 +246,8 @@ final class NotificationDispatcher {
     }
     // The previous claim holder may already have delivered everything.
     Instant now = time.now();
-    List<Notification> due = transactions.run(connection -> waiting(notices(connection, now), channel));
+    List<Notification> due =
+        transactions.run(connection -> waiting(notices(connection, now), channel));
     Optional<ChannelTarget> readable =
         transactions.run(connection -> rows.readable(connection, channel, now));
     if (readable.isEmpty()) {
@@ -265,7 +274,8 @@ final class NotificationDispatcher {
           trouble = leftOut == null ? trouble : leftOut;
         }
         case DeliveryResult.Refused(String why) -> {
-          if (transactions.run(connection -> Sql.update(connection, RENEW_CLAIM, channel.id())) == 0) {
+          if (transactions.run(connection -> Sql.update(connection, RENEW_CLAIM, channel.id()))
+              == 0) {
             return;
           }
           refuse(channel, notification, why);
@@ -312,12 +322,18 @@ final class NotificationDispatcher {
    *
    * @return false if the channel was edited during the delivery
    */
-  private boolean record(Connection connection, NotificationChannel channel, ChannelTarget told, Notification notification)
+  private boolean record(
+      Connection connection,
+      NotificationChannel channel,
+      ChannelTarget told,
+      Notification notification)
       throws SQLException {
     Instant now = time.now();
     boolean same = Sql.update(connection, RENEW_CLAIM, channel.id()) == 1;
     if (!same
-        && rows.readable(connection, channel, now).filter(it -> it.addsNoRecipientsTo(told)).isEmpty()) {
+        && rows.readable(connection, channel, now)
+            .filter(it -> it.addsNoRecipientsTo(told))
+            .isEmpty()) {
       return false;
     }
     boolean mirror = channel.type() == ChannelType.ALERTMANAGER;
@@ -327,7 +343,8 @@ final class NotificationDispatcher {
       rows.recordDelivery(connection, channel, notification, alert, now, over);
     }
     boolean news =
-        notification.alerts().stream().anyMatch(alert -> alert.deliveryTo(channel.name()).isEmpty());
+        notification.alerts().stream()
+            .anyMatch(alert -> alert.deliveryTo(channel.name()).isEmpty());
     if (news || notification.isOver()) {
       history.append(
           connection,

@@ -43,7 +43,8 @@ final class NotificationSender {
   /**
    * @param channel the channel name
    */
-  DeliveryResult send(Notification notification, ChannelTarget target, String channel) throws InterruptedException {
+  DeliveryResult send(Notification notification, ChannelTarget target, String channel)
+      throws InterruptedException {
     Optional<String> refusal = refusal(target);
     if (refusal.isPresent()) {
       return new DeliveryResult.Refused(refusal.get());

@@ -19,16 +19,16 @@ import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
-import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** Stores alerts in the control database. Each change and its event share one transaction. */
@@ -187,7 +187,8 @@ final class StoredAlerts implements AlertService {
                     List.of());
             if (AlertRows.insert(connection, alert)) {
               told.add(events.of(alert, "alert.opened", by, alert.summary()));
-              if (assignee != null && !AlertEvaluator.needsOwnAcknowledgment(kind.severity(), now, assignee)) {
+              if (assignee != null
+                  && !AlertEvaluator.needsOwnAcknowledgment(kind.severity(), now, assignee)) {
                 take(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON);
                 told.add(acknowledged(alert, assignee.by(), ASSIGNED_REASON));
               }

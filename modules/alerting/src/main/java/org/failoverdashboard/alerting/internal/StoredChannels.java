@@ -18,36 +18,36 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
-import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelForm;
-import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
-import org.failoverdashboard.alerting.api.AlertRoute;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.SilenceForm;
+import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.domain.AlertRule;
 import org.failoverdashboard.alerting.domain.AlertRules;
+import org.failoverdashboard.alerting.domain.AlertScopeValidator;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
-import org.failoverdashboard.alerting.domain.AlertRouter;
-import org.failoverdashboard.alerting.domain.AlertScopeValidator;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,13 +204,18 @@ final class StoredChannels implements ChannelService {
             null,
             null,
             List.of());
-    Notification begun = new Notification(idGenerator.next(), Notification.Occasion.BEGUN, List.of(nothing));
+    Notification begun =
+        new Notification(idGenerator.next(), Notification.Occasion.BEGUN, List.of(nothing));
     try {
       DeliveryResult deliveryResult = post.send(begun, target, name);
-      if (ENDED_BY_HAND.contains(target.type()) && deliveryResult instanceof DeliveryResult.Delivered) {
+      if (ENDED_BY_HAND.contains(target.type())
+          && deliveryResult instanceof DeliveryResult.Delivered) {
         Alert over = nothing.endedAt(time.now());
         deliveryResult =
-            post.send(new Notification(begun.id(), Notification.Occasion.OVER, List.of(over)), target, name);
+            post.send(
+                new Notification(begun.id(), Notification.Occasion.OVER, List.of(over)),
+                target,
+                name);
       }
       return switch (deliveryResult) {
         case DeliveryResult.Delivered(String said, String leftOut) -> {
@@ -246,7 +251,8 @@ final class StoredChannels implements ChannelService {
     });
   }
 
-  List<AlertRoute> route(Connection connection, List<AlertRoute> checked, Actor by) throws SQLException {
+  List<AlertRoute> route(Connection connection, List<AlertRoute> checked, Actor by)
+      throws SQLException {
     rows.route(connection, checked);
     history.append(
         connection,
@@ -321,7 +327,8 @@ final class StoredChannels implements ChannelService {
         // Routes cannot be read during a control database outage.
         return names.stream().map(name -> new AlertRecipient(name, 0)).toList();
       }
-      if (NotificationPlanner.silences(rows.silences(connection, now), about.stream().toList()).stream()
+      if (NotificationPlanner.silences(rows.silences(connection, now), about.stream().toList())
+          .stream()
           .anyMatch(silence -> silence.covers(alert, now))) {
         return List.of();
       }
@@ -329,7 +336,9 @@ final class StoredChannels implements ChannelService {
           .flatMap(name ->
               alertRouter.escalationDelay(alert, name).stream()
                   .map(patience -> new AlertRecipient(name, Math.toIntExact(patience.toMinutes()))))
-          .sorted(Comparator.comparing(AlertRecipient::afterMinutes).thenComparing(AlertRecipient::channel))
+          .sorted(
+              Comparator.comparing(AlertRecipient::afterMinutes)
+                  .thenComparing(AlertRecipient::channel))
           .toList();
     });
   }

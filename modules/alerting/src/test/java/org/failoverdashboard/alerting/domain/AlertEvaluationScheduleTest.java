@@ -48,7 +48,8 @@ class AlertEvaluationScheduleTest {
       for (int ms = -before; told.isEmpty(); ms += 200) {
         Instant now = SINCE.plusMillis(ms);
         long nanos = Duration.ofMillis(ms).toNanos();
-        if (evaluationSchedule.isDue(AlertEvaluationSchedule.isUrgent(ms < 0 ? null : SINCE, now), nanos)) {
+        if (evaluationSchedule.isDue(
+            AlertEvaluationSchedule.isUrgent(ms < 0 ? null : SINCE, now), nanos)) {
           looks.add(ms);
           told = lookout.evaluate(seen(ms, takes), List.of(), nanos);
           evaluationSchedule.recordEvaluation(nanos, nanos + Duration.ofMillis(20).toNanos());

@@ -31,23 +31,23 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -373,12 +373,15 @@ class AlertRulesTest {
             AlertFacts.calledOff(
                 List.of(appointment(ScheduledSwitchover.State.TO_COME, null), missed), now))
         .isEmpty();
-    assertThat(AlertFacts.calledOff(List.of(appointment(ScheduledSwitchover.State.CALLED_OFF, -60)), now))
+    assertThat(
+            AlertFacts.calledOff(
+                List.of(appointment(ScheduledSwitchover.State.CALLED_OFF, -60)), now))
         .as("by somebody, ahead of its time")
         .isEmpty();
   }
 
-  private static ScheduledSwitchover appointment(ScheduledSwitchover.State state, @Nullable Integer endedAfter) {
+  private static ScheduledSwitchover appointment(
+      ScheduledSwitchover.State state, @Nullable Integer endedAfter) {
     return new ScheduledSwitchover(
         new UUID(0, 4),
         "orders",
@@ -401,9 +404,12 @@ class AlertRulesTest {
     Finding barred = finding("replay-paused", Severity.FORBIDS_BOTH, null);
     ClusterAlertFacts orders = found(cluster("orders", DEGRADED, PRIMARY, DOWN), barred);
     ClusterAlertFacts billing = found(cluster("billing", DEGRADED, PRIMARY, DOWN), barred);
-    Function<AlertFacts, Stream<AlertMatch>> notReady = AlertScopeValidator.kind("not-ready").hits();
+    Function<AlertFacts, Stream<AlertMatch>> notReady =
+        AlertScopeValidator.kind("not-ready").hits();
 
-    assertThat(notReady.apply(seen(orders, billing))).extracting(AlertMatch::region).containsOnly("b");
+    assertThat(notReady.apply(seen(orders, billing)))
+        .extracting(AlertMatch::region)
+        .containsOnly("b");
     assertThat(notReady.apply(seen(orders, found(barred))))
         .as("whoever is told of the primary's region hears of it")
         .extracting(AlertMatch::region)
@@ -455,7 +461,8 @@ class AlertRulesTest {
     ClusterView shop = worked("shop").view();
 
     assertThat(AlertRules.failingRegions(List.of(billing, mail))).isEmpty();
-    assertThat(AlertRules.failingRegions(List.of(billing, orders, mail, shop))).containsExactly("b");
+    assertThat(AlertRules.failingRegions(List.of(billing, orders, mail, shop)))
+        .containsExactly("b");
   }
 
   private static Finding finding(String check, Severity severity, @Nullable String node) {
@@ -494,7 +501,8 @@ class AlertRulesTest {
     for (AlertRule kind : AlertRules.ROWS) {
       kind.hits()
           .apply(one.seen())
-          .forEach(alertMatch -> found.put(alertMatch.subject() + "/" + kind.id(), alertMatch.summary()));
+          .forEach(alertMatch ->
+              found.put(alertMatch.subject() + "/" + kind.id(), alertMatch.summary()));
     }
 
     assertThat(found).isEqualTo(one.told());
@@ -535,7 +543,11 @@ class AlertRulesTest {
             new LatencyBaseline(Duration.ofSeconds(1), Duration.ofMillis(usual)),
             now == null ? null : Duration.ofMillis(now));
 
-    assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(seen(watched)).map(AlertMatch::summary))
+    assertThat(
+            AlertScopeValidator.kind("slower-than-usual")
+                .hits()
+                .apply(seen(watched))
+                .map(AlertMatch::summary))
         .isEqualTo(
             told ? List.of("Commits take more than three times their usual 30 ms") : List.of());
   }
@@ -554,7 +566,11 @@ class AlertRulesTest {
     ClusterAlertFacts watched =
         new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commit));
 
-    assertThat(AlertScopeValidator.kind("slow-commits").hits().apply(seen(watched)).map(AlertMatch::summary))
+    assertThat(
+            AlertScopeValidator.kind("slow-commits")
+                .hits()
+                .apply(seen(watched))
+                .map(AlertMatch::summary))
         .isEqualTo(told ? List.of("Commits take more than 500 ms") : List.of());
   }
 

@@ -15,20 +15,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.NotificationChannel;
-import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.Notification.Occasion;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -257,7 +257,8 @@ class NotificationPlannerTest {
 
   @Test
   void maintenanceKeepsBackWhatIsNotCriticalAndTellsNothingOfItsEndLater() {
-    AlertSilence work = NotificationPlanner.silences(List.of(), List.of(maintained("orders", SINCE))).getFirst();
+    AlertSilence work =
+        NotificationPlanner.silences(List.of(), List.of(maintained("orders", SINCE))).getFirst();
     silences.add(work);
     alerts.add(LAG);
     alerts.add(LOST);
@@ -317,7 +318,8 @@ class NotificationPlannerTest {
   })
   void theFirstRouteThatFitsCounts(
       String cluster, String region, String tag, String kind, String severity, int told) {
-    AlertScope scope = new AlertScope(list(cluster), list(region), list(tag), list(kind), list(severity));
+    AlertScope scope =
+        new AlertScope(list(cluster), list(region), list(tag), list(kind), list(severity));
     routes.add(new AlertRoute(scope, List.of("here"), false, null));
     routes.add(new AlertRoute(null, List.of("elsewhere"), false, null));
     alerts.add(LOST);
@@ -376,7 +378,9 @@ class NotificationPlannerTest {
     assertThat(NotificationPlanner.split(here(), begun))
         .extracting(Notification::alerts)
         .containsExactly(List.of(LOST), List.of(LAG));
-    assertThat(NotificationPlanner.split(here(), begun)).extracting(Notification::id).doesNotHaveDuplicates();
+    assertThat(NotificationPlanner.split(here(), begun))
+        .extracting(Notification::id)
+        .doesNotHaveDuplicates();
 
     at(5);
     end(LOST, 60);
@@ -408,7 +412,8 @@ class NotificationPlannerTest {
   private List<String> at(int second) {
     Instant now = SINCE.plusSeconds(second);
     List<Notification> due = due(second);
-    due.forEach(notification -> notification.alerts().forEach(alert -> take(notification, alert, now)));
+    due.forEach(
+        notification -> notification.alerts().forEach(alert -> take(notification, alert, now)));
     return due.stream()
         .map(notification ->
             notification.alerts().stream()
@@ -437,11 +442,15 @@ class NotificationPlannerTest {
     Instant end = alert.resolvedAt();
     boolean over =
         end != null
-            && (notification.occasion() != Occasion.STILL_OPEN || !end.plusSeconds(300).isAfter(now));
+            && (notification.occasion() != Occasion.STILL_OPEN
+                || !end.plusSeconds(300).isAfter(now));
     Instant first = alert.deliveryTo("here").map(Alert.DeliveryRecord::firstAt).orElse(now);
     boolean inHand = notification.occasion() == Occasion.IN_HAND;
     replace(
-        alert, alert.withDeliveries(List.of(new Alert.DeliveryRecord("here", notification.id(), first, now, inHand, over))));
+        alert,
+        alert.withDeliveries(
+            List.of(
+                new Alert.DeliveryRecord("here", notification.id(), first, now, inHand, over))));
   }
 
   private void end(Alert alert, int second) {

@@ -16,21 +16,21 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.ChannelService;
-import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
-import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.failover.api.ApprovalService;
-import org.failoverdashboard.failover.api.CircuitBreakerState;
-import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.CircuitBreakerState;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.fixtures.ManualTime;
-import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -46,7 +46,8 @@ class AlertMonitorTest {
   @Test
   void ofEachPrimaryItIsKnownHowFastItIsAndUsuallyWas() {
     ClusterView orders = Fleets.view("orders");
-    LatencyBaseline latencyBaseline = new LatencyBaseline(Duration.ofMillis(20), Duration.ofMillis(30));
+    LatencyBaseline latencyBaseline =
+        new LatencyBaseline(Duration.ofMillis(20), Duration.ofMillis(30));
     Duration commit = Duration.ofMillis(400);
     Queue<Map<?, ?>> days =
         new ArrayDeque<>(List.of(Map.of(orders.nodes().getFirst().id(), latencyBaseline)));

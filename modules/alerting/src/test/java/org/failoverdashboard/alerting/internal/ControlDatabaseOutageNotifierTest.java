@@ -17,12 +17,12 @@ import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.network.TrustedCertificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,9 +78,11 @@ class ControlDatabaseOutageNotifierTest {
   void anAlertmanagerHearsOfAllThatLastsUntilItIsOver() throws InterruptedException {
     type = ChannelType.ALERTMANAGER;
     Alert unknown = Fleets.alert("mail", "lag", Severity.WARNING, 0);
-    DeliveryRecord deliveryRecord = new DeliveryRecord("here", new UUID(0, 1), Fleets.SINCE, Fleets.SINCE, false, false);
+    DeliveryRecord deliveryRecord =
+        new DeliveryRecord("here", new UUID(0, 1), Fleets.SINCE, Fleets.SINCE, false, false);
     lasting.add(unknown);
-    lasting.add(Fleets.alert("orders", "lag", Severity.WARNING, 0).withDeliveries(List.of(deliveryRecord)));
+    lasting.add(
+        Fleets.alert("orders", "lag", Severity.WARNING, 0).withDeliveries(List.of(deliveryRecord)));
     notice.onAvailable(true);
 
     assertThat(awayFor(301)).hasSize(5);

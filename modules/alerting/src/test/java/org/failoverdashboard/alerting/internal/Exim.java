@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.embedded.PortAllocator;
 
 /**
  * The mail server Exim, as Debian has it, with STARTTLS at one port and TLS from the beginning at

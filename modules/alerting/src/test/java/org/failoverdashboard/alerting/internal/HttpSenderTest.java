@@ -18,9 +18,9 @@ import java.util.Optional;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.common.network.TrustedCertificates;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,8 @@ class HttpSenderTest {
 
     assertThat(send(receiver.address()))
         .isEqualTo(
-            new DeliveryResult.RetryLater("The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
+            new DeliveryResult.RetryLater(
+                "The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
   }
 
   @Test
@@ -87,7 +88,8 @@ class HttpSenderTest {
   void omitsInvalidSecretFromError() throws InterruptedException {
     assertThat(send(receiver.address(), "Bearer €42"))
         .isInstanceOfSatisfying(
-            DeliveryResult.Refused.class, refused -> assertThat(refused.why()).doesNotContain("42"));
+            DeliveryResult.Refused.class,
+            refused -> assertThat(refused.why()).doesNotContain("42"));
   }
 
   /** Slack's certificate is signed by one of those that Java knows, a company's own by itself. */

@@ -46,7 +46,8 @@ class MailSenderTest {
       new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
   private final MailSender sending =
       new MailSender(
-          new NotificationFormatter("https://db.example.com"), TrustedCertificates.sslContext(Optional.empty(), ""));
+          new NotificationFormatter("https://db.example.com"),
+          TrustedCertificates.sslContext(Optional.empty(), ""));
 
   @BeforeEach
   void start() {
@@ -133,7 +134,9 @@ class MailSenderTest {
   void usesSeparateTimeoutForMessageData() throws IOException {
     MailSender hasty =
         new MailSender(
-            new NotificationFormatter(""), TrustedCertificates.sslContext(Optional.empty(), ""), Duration.ofMillis(50));
+            new NotificationFormatter(""),
+            TrustedCertificates.sslContext(Optional.empty(), ""),
+            Duration.ofMillis(50));
     List<String> heard = new CopyOnWriteArrayList<>();
     try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual().start(() -> takeButNotFor("nobody", null, slow, heard));
@@ -215,6 +218,7 @@ class MailSenderTest {
             "me@example.com",
             "me@example.com",
             List.of("ann@example.com", "bob@example.com"));
-    return sending.send(new Notification(new UUID(0, 7), occasion, List.of(alert)), target, time.now());
+    return sending.send(
+        new Notification(new UUID(0, 7), occasion, List.of(alert)), target, time.now());
   }
 }

@@ -73,7 +73,8 @@ class MailServerIT {
   @Test
   void reportsWrongPassword() {
     assertThat(send(server.tls(), "wrong", Optional.of(server.certificate())))
-        .isEqualTo(new DeliveryResult.Refused("The mail server rejected the user name or password"));
+        .isEqualTo(
+            new DeliveryResult.Refused("The mail server rejected the user name or password"));
   }
 
   private DeliveryResult send(String address, String password, Optional<Path> authorities) {
@@ -99,8 +100,11 @@ class MailServerIT {
             password.isEmpty() ? "" : "alerts",
             "alerts@example.com",
             List.of("ann@example.com"));
-    return new MailSender(new NotificationFormatter(""), TrustedCertificates.sslContext(authorities, "a setting"))
+    return new MailSender(
+            new NotificationFormatter(""), TrustedCertificates.sslContext(authorities, "a setting"))
         .send(
-            new Notification(new UUID(0, 7), Notification.Occasion.BEGUN, List.of(alert)), target, time.now());
+            new Notification(new UUID(0, 7), Notification.Occasion.BEGUN, List.of(alert)),
+            target,
+            time.now());
   }
 }

@@ -24,40 +24,40 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.NotificationChannel;
-import org.failoverdashboard.alerting.api.ChannelForm;
-import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
+import org.failoverdashboard.alerting.api.ChannelForm;
+import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
+import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.SilenceForm;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.TrustedCertificates;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -127,10 +127,17 @@ class NotificationDispatcherIT {
     ObjectMapper json = JsonMapper.builder().addModule(new JavaTimeModule()).build();
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     ChannelRows rows = new ChannelRows(json, SecretTools.cipher(key, null));
-    AlertTransactions transactions = new AlertTransactions(control.dataSource(), new ReadyDatabase());
+    AlertTransactions transactions =
+        new AlertTransactions(control.dataSource(), new ReadyDatabase());
     NotificationSender post =
-        new NotificationSender(new NotificationFormatter(""), json, TrustedCertificates.sslContext(Optional.empty(), ""), time);
-    alerts = new StoredAlerts(transactions, rows, () -> worked, history, (_, _) -> {}, idGenerator, time);
+        new NotificationSender(
+            new NotificationFormatter(""),
+            json,
+            TrustedCertificates.sslContext(Optional.empty(), ""),
+            time);
+    alerts =
+        new StoredAlerts(
+            transactions, rows, () -> worked, history, (_, _) -> {}, idGenerator, time);
     channels =
         new StoredChannels(
             transactions,
@@ -198,7 +205,9 @@ class NotificationDispatcherIT {
     deliverUntil(() -> slack.taken().size() + webhook.taken().size() == 2);
     alerts.change(List.of(new AlertChange.Resolved(alerts.open().getFirst())), ANN);
     deliverUntil(() -> slack.taken().size() + webhook.taken().size() == 4);
-    await(() -> alerts.resolved(1).getFirst().told().stream().filter(Alert.DeliveryRecord::over).count() == 2);
+    await(() ->
+        alerts.resolved(1).getFirst().told().stream().filter(Alert.DeliveryRecord::over).count()
+            == 2);
     observers.forEach(NotificationDispatcher::deliver);
 
     assertThat(slack.taken()).hasSize(2);
@@ -234,7 +243,8 @@ class NotificationDispatcherIT {
   @Test
   void notifiesAfterSilenceEnds() throws SQLException {
     Receiver here = channelOfLongAgo();
-    AlertScope orders = new AlertScope(List.of("orders"), List.of(), List.of(), List.of(), List.of());
+    AlertScope orders =
+        new AlertScope(List.of("orders"), List.of(), List.of(), List.of(), List.of());
     UUID silence = channels.silence(new SilenceForm(orders, 60, "new disks"), ANN).id();
     open("orders");
     open("catalog");
@@ -555,7 +565,8 @@ class NotificationDispatcherIT {
 
     assertThat(channels.recipients("lag", null)).containsExactly(new AlertRecipient("pager", 0));
     assertThat(channels.recipients("lag", "orders")).isEmpty();
-    assertThat(channels.recipients("primary-lost", "orders")).containsExactly(new AlertRecipient("pager", 0));
+    assertThat(channels.recipients("primary-lost", "orders"))
+        .containsExactly(new AlertRecipient("pager", 0));
     assertThat(channels.recipients("control-database-away", null))
         .containsExactly(new AlertRecipient("chat", 0), new AlertRecipient("pager", 0));
   }

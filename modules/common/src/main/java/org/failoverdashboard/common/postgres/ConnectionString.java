@@ -112,7 +112,9 @@ public final class ConnectionString {
     return new ConnectionString(changed);
   }
 
-  /** Applies {@link #withPrimary} unless the text already includes the primary or cannot be parsed. */
+  /**
+   * Applies {@link #withPrimary} unless the text already includes the primary or cannot be parsed.
+   */
   public static String pointingTo(String text, HostPort primary) {
     try {
       ConnectionString read = parse(text);

@@ -107,7 +107,10 @@ class ConnectionStringTest {
 
   @Test
   void aStandbyStreamsUnderOneName() {
-    assertThat(ConnectionString.parse("host=a application_name=x user=u").withApplicationName("b").format())
+    assertThat(
+            ConnectionString.parse("host=a application_name=x user=u")
+                .withApplicationName("b")
+                .format())
         .isEqualTo("host='a' application_name='b' user='u'");
   }
 

@@ -3,8 +3,8 @@ package org.failoverdashboard.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 
 /** An estimate of the acknowledged commits that a promotion may lose. */
 public sealed interface DataLoss {

@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.core.domain.DecisionFacts;
-import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -40,7 +40,8 @@ public record DecisionSnapshot(
 
   /** Returns a copy with a manual failover request. */
   public DecisionSnapshot withRequest(ManualFailoverRequest failoverRequest) {
-    return new DecisionSnapshot(observations, diagnosis, votes, circumstances.withRequest(failoverRequest), nowNanos);
+    return new DecisionSnapshot(
+        observations, diagnosis, votes, circumstances.withRequest(failoverRequest), nowNanos);
   }
 
   /** Returns a copy in which exactly the given regions are closed to promotion. */
@@ -49,17 +50,20 @@ public record DecisionSnapshot(
     Cluster closing = cluster.withClosedRegions(regions);
     return closing == cluster
         ? this
-        : new DecisionSnapshot(observations.with(closing), diagnosis, votes, circumstances, nowNanos);
+        : new DecisionSnapshot(
+            observations.with(closing), diagnosis, votes, circumstances, nowNanos);
   }
 
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionSnapshot withMassFailure(@Nullable MassFailure massFailure) {
-    return new DecisionSnapshot(observations, diagnosis, votes, circumstances.withMassFailure(massFailure), nowNanos);
+    return new DecisionSnapshot(
+        observations, diagnosis, votes, circumstances.withMassFailure(massFailure), nowNanos);
   }
 
   /** Returns a copy in which this instance is the leader. */
   public DecisionSnapshot ifLeading() {
-    return new DecisionSnapshot(observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
+    return new DecisionSnapshot(
+        observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
   }
 
   /** Returns a copy with automatic failover enabled. */
@@ -123,7 +127,9 @@ public record DecisionSnapshot(
             observations.cluster().primary(),
             evidence + SuccessorDetector.whyNoSuccessor(observations));
     List<InstanceVote> agreed =
-        votes.stream().map(vote -> new InstanceVote(vote.observer(), Diagnosis.Kind.PRIMARY_DEAD)).toList();
+        votes.stream()
+            .map(vote -> new InstanceVote(vote.observer(), Diagnosis.Kind.PRIMARY_DEAD))
+            .toList();
     return new DecisionSnapshot(observations, dead, agreed, circumstances, nowNanos);
   }
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param target the standby to promote; null for the best candidate
  * @param lifts the ids of the guards and rules to override, from {@link #OVERRIDABLE}
  */
-public record ManualFailoverRequest(Actor actor, String reason, @Nullable NodeId target, Set<String> lifts) {
+public record ManualFailoverRequest(
+    Actor actor, String reason, @Nullable NodeId target, Set<String> lifts) {
   /**
    * The guards and rules that a request can override. The others must be resolved instead:
    * competing primaries, a primary that accepts writes (use a switchover), a running failover, an

@@ -3,9 +3,9 @@ package org.failoverdashboard.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,8 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
    * The healthy member states. Patroni 3.0 reports a streaming standby as running. Later versions
    * report archive recovery for a standby that has a restore_command and has lost its leader.
    */
-  private static final Set<String> HEALTHY_STATES = Set.of("running", "streaming", "in archive recovery");
+  private static final Set<String> HEALTHY_STATES =
+      Set.of("running", "streaming", "in archive recovery");
 
   /**
    * A member of a Patroni cluster.

@@ -3,10 +3,10 @@ package org.failoverdashboard.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,12 +71,20 @@ public record PreFailoverTopology(
   /** Returns a copy in which exactly the given regions are closed. */
   public PreFailoverTopology withClosedRegions(Set<String> regions) {
     return new PreFailoverTopology(
-        cluster.withClosedRegions(regions), oldPrimary, database, position, timeline, waited, mayLive, order);
+        cluster.withClosedRegions(regions),
+        oldPrimary,
+        database,
+        position,
+        timeline,
+        waited,
+        mayLive,
+        order);
   }
 
   /** Returns a copy with a new value of {@link #mayLive}. */
   public PreFailoverTopology withMayLive(boolean lives) {
-    return new PreFailoverTopology(cluster, oldPrimary, database, position, timeline, waited, lives, order);
+    return new PreFailoverTopology(
+        cluster, oldPrimary, database, position, timeline, waited, lives, order);
   }
 
   /** Returns the former primary, unless it is unknown or in maintenance. */

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,7 +10,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * The synchronous commit settings of a primary, as last observed.
  *
  * @param standbyNames its {@code synchronous_standby_names}
- * @param level its {@code synchronous_commit}; empty if it was never observed, or {@link #RECENTLY_CHANGED}
+ * @param level its {@code synchronous_commit}; empty if it was never observed, or {@link
+ *     #RECENTLY_CHANGED}
  * @param receivers the {@code application_name} of each connected receiver, including duplicates
  * @param names the {@code application_name} of each node, where known
  * @param exempt the roles, databases and subscriptions whose commits do not wait for a standby to
@@ -26,7 +27,8 @@ public record SynchronousCommitConfig(
   public static final String RECENTLY_CHANGED = "lately";
 
   /** The primary was never seen. */
-  public static final SynchronousCommitConfig UNKNOWN = new SynchronousCommitConfig("", "", List.of());
+  public static final SynchronousCommitConfig UNKNOWN =
+      new SynchronousCommitConfig("", "", List.of());
 
   public SynchronousCommitConfig {
     receivers = List.copyOf(receivers);

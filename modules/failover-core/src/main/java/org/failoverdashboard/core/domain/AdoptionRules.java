@@ -3,8 +3,8 @@ package org.failoverdashboard.core.domain;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
@@ -133,12 +133,22 @@ public final class AdoptionRules {
         .flatMap(NodeObservations::lastKnown)
         .map(ServerState::position)
         .flatMap(last -> seen.fork(target).map(fork -> last.bytesAheadOf(fork.at())))
-        .<DataLoss>map(bytes -> new DataLoss.AtRisk(bytes, "some rows exist only on the published primary"))
+        .<DataLoss>map(
+            bytes -> new DataLoss.AtRisk(bytes, "some rows exist only on the published primary"))
         .orElse(null);
   }
 
-  private static Decision refuse(String rule, String reason, List<GuardVeto> vetoes, DecisionSnapshot snapshot) {
+  private static Decision refuse(
+      String rule, String reason, List<GuardVeto> vetoes, DecisionSnapshot snapshot) {
     return new Decision(
-        rule, DecisionOutcome.REFUSE, reason, null, List.of(), null, vetoes, List.of(), snapshot.votes());
+        rule,
+        DecisionOutcome.REFUSE,
+        reason,
+        null,
+        List.of(),
+        null,
+        vetoes,
+        List.of(),
+        snapshot.votes());
   }
 }

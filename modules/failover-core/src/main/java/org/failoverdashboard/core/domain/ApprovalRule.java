@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.domain;
 
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.regions.api.policy.Policy;
 

@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.policy.DailyWindow;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Ranks the standbys for promotion and selects the best eligible one. */
@@ -32,7 +32,8 @@ public final class CandidateSelector {
    *
    * @param readings the known positions; a standby without one is ineligible
    */
-  public static List<PromotionCandidate> of(PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings) {
+  public static List<PromotionCandidate> of(
+      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings) {
     Map<NodeId, StandbyPosition> byNode =
         readings.stream().collect(Collectors.toMap(read -> read.node().id(), Function.identity()));
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
@@ -50,18 +51,23 @@ public final class CandidateSelector {
    * @param gone nodes that were read but can no longer be promoted
    */
   public static Choice choose(
-      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings, Set<NodeId> gone) {
+      PreFailoverTopology preFailoverTopology,
+      Collection<StandbyPosition> readings,
+      Set<NodeId> gone) {
     List<PromotionCandidate> candidates =
         of(preFailoverTopology, readings).stream()
             .filter(candidate -> !gone.contains(candidate.node().id()))
             .toList();
-    PromotionCandidate best = candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
+    PromotionCandidate best =
+        candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
     if (best == null) {
       return new Choice.Refuse("no-candidate", whyNone(candidates), candidates);
     }
     DataLoss loss = DataLossEstimator.of(preFailoverTopology, readings, best);
     return TimelineDivergence.competing(preFailoverTopology, readings)
-        .or(() -> DataLossEstimator.refused(loss, preFailoverTopology, preFailoverTopology.cluster().policy()))
+        .or(() ->
+            DataLossEstimator.refused(
+                loss, preFailoverTopology, preFailoverTopology.cluster().policy()))
         .<Choice>map(refusal -> new Choice.Refuse(refusal.rule(), refusal.reason(), candidates))
         .orElseGet(() -> new Choice.Promote(best.node(), loss));
   }
@@ -91,7 +97,9 @@ public final class CandidateSelector {
   }
 
   private static @Nullable String ineligibilityReason(
-      PreFailoverTopology preFailoverTopology, Node node, @Nullable StandbyPosition standbyPosition) {
+      PreFailoverTopology preFailoverTopology,
+      Node node,
+      @Nullable StandbyPosition standbyPosition) {
     if (node.maintenance()) {
       return "is in maintenance" + Suspension.describe(node.maintainedBy());
     }
@@ -107,10 +115,12 @@ public final class CandidateSelector {
     if (standbyPosition.replayPaused()) {
       return "has its replay paused";
     }
-    if (standbyPosition.extent() == StandbyPosition.Extent.REPLAYING || standbyPosition.receivesFrom() != null) {
+    if (standbyPosition.extent() == StandbyPosition.Extent.REPLAYING
+        || standbyPosition.receivesFrom() != null) {
       return whyPositionIncomplete(standbyPosition);
     }
-    if (standbyPosition.timeline() != preFailoverTopology.timeline() && !TimelineDivergence.chosen(preFailoverTopology)) {
+    if (standbyPosition.timeline() != preFailoverTopology.timeline()
+        && !TimelineDivergence.chosen(preFailoverTopology)) {
       return "is on timeline %d, the primary was on %d"
           .formatted(standbyPosition.timeline(), preFailoverTopology.timeline());
     }
@@ -156,7 +166,9 @@ public final class CandidateSelector {
 
   private static boolean named(PreFailoverTopology preFailoverTopology, Node node) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
-    return failoverRequest == null || failoverRequest.target() == null || failoverRequest.target().equals(node.id());
+    return failoverRequest == null
+        || failoverRequest.target() == null
+        || failoverRequest.target().equals(node.id());
   }
 
   private static Comparator<PromotionCandidate> order(Policy policy) {
@@ -186,7 +198,8 @@ public final class CandidateSelector {
    * @param candidates as sorted by {@link #of}
    */
   public static @Nullable String whyFirst(List<PromotionCandidate> candidates, Policy policy) {
-    List<PromotionCandidate> able = candidates.stream().filter(PromotionCandidate::eligible).limit(2).toList();
+    List<PromotionCandidate> able =
+        candidates.stream().filter(PromotionCandidate::eligible).limit(2).toList();
     if (able.size() < 2) {
       return null;
     }
@@ -225,7 +238,8 @@ public final class CandidateSelector {
    * Describes the later failback. Letting the preferred standby catch up first would extend the
    * outage.
    */
-  private static String failbackHint(PromotionCandidate first, PromotionCandidate preferred, Policy policy) {
+  private static String failbackHint(
+      PromotionCandidate first, PromotionCandidate preferred, Policy policy) {
     if (regionRank(policy, preferred.node()) >= regionRank(policy, first.node())) {
       return "";
     }
@@ -250,7 +264,8 @@ public final class CandidateSelector {
      *
      * @param rule the ID of the rule that forbids it
      */
-    record Refuse(String rule, String reason, List<PromotionCandidate> candidates) implements Choice {
+    record Refuse(String rule, String reason, List<PromotionCandidate> candidates)
+        implements Choice {
       public Refuse {
         candidates = List.copyOf(candidates);
       }

@@ -50,7 +50,12 @@ public final class CommitAloneRules {
             + " acknowledges commits without a standby; they are lost if it fails before"
             + " a standby is streaming again";
     return decision(
-        "lone-commits-ordered", DecisionOutcome.RELEASE, reason, primary.node().id(), vetoes, snapshot);
+        "lone-commits-ordered",
+        DecisionOutcome.RELEASE,
+        reason,
+        primary.node().id(),
+        vetoes,
+        snapshot);
   }
 
   private static Decision decision(

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,15 +46,23 @@ public final class DataLossEstimator {
    * @param readings the standbys' positions. One counts only if it is complete and the standby can
    *     confirm no more commits, which excludes standbys in maintenance: they are not detached
    */
-  public static DataLoss of(PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings, PromotionCandidate candidate) {
+  public static DataLoss of(
+      PreFailoverTopology preFailoverTopology,
+      Collection<StandbyPosition> readings,
+      PromotionCandidate candidate) {
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
     List<StandbyPosition> ofTimeline =
-        readings.stream().filter(standbyPosition -> standbyPosition.timeline() == preFailoverTopology.timeline()).toList();
+        readings.stream()
+            .filter(standbyPosition -> standbyPosition.timeline() == preFailoverTopology.timeline())
+            .toList();
     List<StandbyPosition> counting =
-        ofTimeline.stream().filter(standbyPosition -> synchronous.counts(standbyPosition.node())).toList();
+        ofTimeline.stream()
+            .filter(standbyPosition -> synchronous.counts(standbyPosition.node()))
+            .toList();
     List<StandbyPosition> read =
         counting.stream()
-            .filter(standbyPosition -> standbyPosition.complete() && !standbyPosition.node().maintenance())
+            .filter(standbyPosition ->
+                standbyPosition.complete() && !standbyPosition.node().maintenance())
             .filter(standbyPosition -> !mayConfirmMore(preFailoverTopology, standbyPosition))
             .toList();
     Lsn known = furthest(ofTimeline);
@@ -78,17 +86,20 @@ public final class DataLossEstimator {
       return atRisk(preFailoverTopology, candidate, known, why);
     }
     if (candidate.position().compareTo(furthest(read)) < 0) {
-      return atRisk(preFailoverTopology, candidate, known, "a standby that cannot be promoted has more WAL");
+      return atRisk(
+          preFailoverTopology, candidate, known, "a standby that cannot be promoted has more WAL");
     }
     List<String> exempt = preFailoverTopology.waited().exempt();
-    return new DataLoss.Unwaited(exempt.isEmpty() ? 0 : lacking(preFailoverTopology, candidate, known), exempt);
+    return new DataLoss.Unwaited(
+        exempt.isEmpty() ? 0 : lacking(preFailoverTopology, candidate, known), exempt);
   }
 
   /**
    * A cascading standby confirms nothing to the primary (PostgreSQL manual, 26.2.7). An unknown or
    * ambiguous upstream address is treated as the primary's.
    */
-  private static boolean mayConfirmMore(PreFailoverTopology preFailoverTopology, StandbyPosition standbyPosition) {
+  private static boolean mayConfirmMore(
+      PreFailoverTopology preFailoverTopology, StandbyPosition standbyPosition) {
     HostPort sender = standbyPosition.receivesFrom();
     List<Node> senders =
         preFailoverTopology.cluster().nodes().stream()
@@ -96,11 +107,15 @@ public final class DataLossEstimator {
             .toList();
     return sender != null
         && (senders.isEmpty()
-            || senders.stream().anyMatch(node -> node.id().equals(preFailoverTopology.oldPrimary())));
+            || senders.stream()
+                .anyMatch(node -> node.id().equals(preFailoverTopology.oldPrimary())));
   }
 
   private static Lsn furthest(Collection<StandbyPosition> readings) {
-    return readings.stream().map(StandbyPosition::position).max(Comparator.naturalOrder()).orElse(Lsn.ZERO);
+    return readings.stream()
+        .map(StandbyPosition::position)
+        .max(Comparator.naturalOrder())
+        .orElse(Lsn.ZERO);
   }
 
   /** Lists the synchronous standbys whose positions do not count, with reasons. */
@@ -109,7 +124,8 @@ public final class DataLossEstimator {
     String unread =
         counting.stream()
             .filter(standbyPosition -> !read.contains(standbyPosition))
-            .map(standbyPosition -> "; " + standbyPosition.node().name() + " " + whyNotRead(standbyPosition))
+            .map(standbyPosition ->
+                "; " + standbyPosition.node().name() + " " + whyNotRead(standbyPosition))
             .collect(Collectors.joining());
     return synchronous.unknown().isEmpty()
         ? unread
@@ -119,7 +135,9 @@ public final class DataLossEstimator {
   }
 
   private static String whyNotRead(StandbyPosition standbyPosition) {
-    return standbyPosition.node().maintenance() ? "is in maintenance" : CandidateSelector.whyPositionIncomplete(standbyPosition);
+    return standbyPosition.node().maintenance()
+        ? "is in maintenance"
+        : CandidateSelector.whyPositionIncomplete(standbyPosition);
   }
 
   /**
@@ -129,13 +147,17 @@ public final class DataLossEstimator {
    * <p>A byte limit is not enough for a primary that may still be running. Without a synchronous
    * quorum to block it, it can acknowledge any number of further commits.
    */
-  public static Optional<FailoverRefusal> refused(DataLoss loss, PreFailoverTopology preFailoverTopology, Policy policy) {
+  public static Optional<FailoverRefusal> refused(
+      DataLoss loss, PreFailoverTopology preFailoverTopology, Policy policy) {
     if (!allowed(loss, policy) && !preFailoverTopology.isOverridden(LOSS)) {
       return Optional.of(new FailoverRefusal(LOSS, whyNotAllowed(loss, policy)));
     }
-    boolean asks = preFailoverTopology.mayLive() && policy.onSilenceWithoutQuorum() == FailureResponse.ALERT;
+    boolean asks =
+        preFailoverTopology.mayLive() && policy.onSilenceWithoutQuorum() == FailureResponse.ALERT;
     return asks && !preFailoverTopology.isOverridden(SPLIT_BRAIN_RISK)
-        ? loss.splitBrainRisk().map(why -> new FailoverRefusal(SPLIT_BRAIN_RISK, splitBrainMessage(preFailoverTopology, why)))
+        ? loss.splitBrainRisk()
+            .map(why ->
+                new FailoverRefusal(SPLIT_BRAIN_RISK, splitBrainMessage(preFailoverTopology, why)))
         : Optional.empty();
   }
 
@@ -195,14 +217,19 @@ public final class DataLossEstimator {
         + UnitFormat.bytes(policy.maxLossBytes());
   }
 
-  private static DataLoss atRisk(PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn known, String why) {
+  private static DataLoss atRisk(
+      PreFailoverTopology preFailoverTopology,
+      PromotionCandidate candidate,
+      Lsn known,
+      String why) {
     return new DataLoss.AtRisk(lacking(preFailoverTopology, candidate, known), why);
   }
 
   /**
    * @param known the highest position of any standby; the primary wrote at least that much
    */
-  private static long lacking(PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn known) {
+  private static long lacking(
+      PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn known) {
     return preFailoverTopology.position().max(known).bytesAheadOf(candidate.position());
   }
 }

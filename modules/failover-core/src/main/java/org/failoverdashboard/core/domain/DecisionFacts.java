@@ -5,16 +5,17 @@ import static java.util.Comparator.naturalOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.DecisionContext;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
-import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -24,9 +25,8 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
-import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +92,8 @@ public record DecisionFacts(
                 .orElseGet(() -> neverSeen(snapshot, primary.node().id())));
   }
 
-  private static PreFailoverTopology seen(DecisionSnapshot snapshot, NodeId primary, ServerState state) {
+  private static PreFailoverTopology seen(
+      DecisionSnapshot snapshot, NodeId primary, ServerState state) {
     return new PreFailoverTopology(
         snapshot.observations().cluster(),
         primary,
@@ -108,7 +109,9 @@ public record DecisionFacts(
   static SynchronousCommitConfig commitConfig(DecisionSnapshot snapshot, ServerState state) {
     return new SynchronousCommitConfig(
         state.synchronousStandbyNames(),
-        state.waitsSince() == null ? state.synchronousCommit() : SynchronousCommitConfig.RECENTLY_CHANGED,
+        state.waitsSince() == null
+            ? state.synchronousCommit()
+            : SynchronousCommitConfig.RECENTLY_CHANGED,
         state.senders().stream().map(ServerState.Sender::name).toList(),
         snapshot.observations().nodes().stream()
             .collect(Collectors.toMap(seen -> seen.node().id(), NodeObservations::receiverName)),
@@ -193,7 +196,8 @@ public record DecisionFacts(
   /** Whether a failover is required, regardless of guards. */
   boolean failoverRequired() {
     return switch (diagnosis()) {
-      case PRIMARY_DEAD -> seenBy().isEmpty() || ManualFailoverRequest.isOverridden(order(), SEEN_BY_OTHERS);
+      case PRIMARY_DEAD ->
+          seenBy().isEmpty() || ManualFailoverRequest.isOverridden(order(), SEEN_BY_OTHERS);
       case WRITES_STALLED ->
           order() != null
               || (policy().onWritesStalled() == FailureResponse.FAIL_OVER
@@ -221,7 +225,10 @@ public record DecisionFacts(
 
   /** Returns the instances that can reach the primary. */
   List<String> seenBy() {
-    return snapshot.votes().stream().filter(InstanceVote::reachesPrimary).map(InstanceVote::observer).toList();
+    return snapshot.votes().stream()
+        .filter(InstanceVote::reachesPrimary)
+        .map(InstanceVote::observer)
+        .toList();
   }
 
   /** Returns the refusal caused by diverged timelines, if any. */
@@ -260,7 +267,8 @@ public record DecisionFacts(
   boolean successorIsUnresponsive() {
     return primaryWrites()
         && unpublishedWriters().isEmpty()
-        && SuccessorDetector.of(snapshot.observations(), diagnosis(), snapshot.nowNanos()).isPresent();
+        && SuccessorDetector.of(snapshot.observations(), diagnosis(), snapshot.nowNanos())
+            .isPresent();
   }
 
   /** The timeline on which the published primary was last seen; 0 when it never was. */
@@ -307,7 +315,8 @@ public record DecisionFacts(
         .toList();
   }
 
-  static StandbyPosition reading(DecisionSnapshot snapshot, NodeObservations node, ServerState state) {
+  static StandbyPosition reading(
+      DecisionSnapshot snapshot, NodeObservations node, ServerState state) {
     ReplayProgress replayProgress = state.recovery();
     boolean complete = replayProgress == null || replayProgress.complete();
     return new StandbyPosition(

@@ -11,19 +11,19 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionContext;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /** The safety checks that can block a failover even though the primary is down. */
@@ -41,7 +41,8 @@ public enum FailoverGuard {
       "take the primary out of maintenance",
       snapshot ->
           primaryInMaintenance(snapshot)
-              .map(node -> "the primary is in maintenance" + Suspension.describe(node.maintainedBy()))
+              .map(node ->
+                  "the primary is in maintenance" + Suspension.describe(node.maintainedBy()))
               .orElse(null)),
 
   PRIMARY_NEVER_SEEN(
@@ -101,7 +102,9 @@ public enum FailoverGuard {
       snapshot -> {
         long agreeing = snapshot.votes().stream().filter(vote -> agrees(snapshot, vote)).count();
         int required = circumstances(snapshot).requiredVotes(policy(snapshot).observersRequired());
-        boolean asked = !ManualFailoverRequest.isOverridden(circumstances(snapshot).order(), DecisionFacts.NOT_PROVED);
+        boolean asked =
+            !ManualFailoverRequest.isOverridden(
+                circumstances(snapshot).order(), DecisionFacts.NOT_PROVED);
         return asked && agreeing < required
             ? "%d of %d required instances confirm that the primary has failed"
                 .formatted(agreeing, required)
@@ -140,7 +143,9 @@ public enum FailoverGuard {
 
   /** Creates a guard that expires. Its reason is recorded once, so it must stay true until then. */
   FailoverGuard(
-      String override, Function<DecisionSnapshot, Duration> remaining, Function<DecisionSnapshot, String> reason) {
+      String override,
+      Function<DecisionSnapshot, Duration> remaining,
+      Function<DecisionSnapshot, String> reason) {
     this.override = override;
     this.remaining = remaining;
     this.reason =
@@ -161,7 +166,9 @@ public enum FailoverGuard {
     Map<Boolean, List<GuardVeto>> byLifted =
         Arrays.stream(values())
             .flatMap(guard -> guard.veto(snapshot))
-            .collect(Collectors.partitioningBy(veto -> ManualFailoverRequest.isOverridden(failoverRequest, veto.guard())));
+            .collect(
+                Collectors.partitioningBy(
+                    veto -> ManualFailoverRequest.isOverridden(failoverRequest, veto.guard())));
     return new Vetoes(
         byLifted.getOrDefault(false, List.of()), byLifted.getOrDefault(true, List.of()));
   }

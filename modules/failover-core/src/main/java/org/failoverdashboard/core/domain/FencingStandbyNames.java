@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * restored without other records.
  *
  * <p>Roles and sessions cannot override this setting. They bypass the fence only by turning off
- * both {@code synchronous_commit} and read-only mode, through settings ({@link #BYPASSING_OWNERS}) or in a
- * session ({@link #ASYNCHRONOUS_OWNERS}).
+ * both {@code synchronous_commit} and read-only mode, through settings ({@link #BYPASSING_OWNERS})
+ * or in a session ({@link #ASYNCHRONOUS_OWNERS}).
  */
 public final class FencingStandbyNames {
   private static final String MARK = "failover-dashboard: nobody, ";
@@ -45,8 +45,8 @@ public final class FencingStandbyNames {
           .replace("{own}", ServerSettingsSql.OF_OWNERS);
 
   /**
-   * Selects the roles and databases with asynchronous commits, with the columns of {@link #BYPASSING_OWNERS}.
-   * Their sessions bypass the fence by switching to read-write.
+   * Selects the roles and databases with asynchronous commits, with the columns of {@link
+   * #BYPASSING_OWNERS}. Their sessions bypass the fence by switching to read-write.
    */
   public static final String ASYNCHRONOUS_OWNERS =
       """
@@ -106,8 +106,7 @@ public final class FencingStandbyNames {
    *
    * @param commit the previous {@code synchronous_commit}, if that is replaced too
    */
-  public static String encode(
-      @Nullable String stored, @Nullable String commit, OptionalLong term) {
+  public static String encode(@Nullable String stored, @Nullable String commit, OptionalLong term) {
     String before = stored == null ? "" : stored;
     String names = isFencingValue(before) ? replaced(before) : stored;
     String carried = replacedCommit(before);
@@ -141,7 +140,9 @@ public final class FencingStandbyNames {
 
   /** Whether the server is fenced or quiesced. */
   public static boolean isFenced(ServerState state) {
-    return !state.inRecovery() && state.readOnly() && isFencingValue(state.synchronousStandbyNames());
+    return !state.inRecovery()
+        && state.readOnly()
+        && isFencingValue(state.synchronousStandbyNames());
   }
 
   /** Returns the switchover term in the value, if any. */

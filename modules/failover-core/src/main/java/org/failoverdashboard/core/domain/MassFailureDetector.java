@@ -73,7 +73,8 @@ public final class MassFailureDetector {
     if (lately.isEmpty()) {
       onSinceNanos = null;
     }
-    losses.forEach((cluster, primaryFailure) -> recordFailure(cluster, primaryFailure, fleet, nowNanos));
+    losses.forEach(
+        (cluster, primaryFailure) -> recordFailure(cluster, primaryFailure, fleet, nowNanos));
     lastWatched = fleet.activeClusters().size();
     boolean calm =
         lately.isEmpty() || (onSinceNanos == null && !tooMany(lately.size(), lastWatched));
@@ -91,7 +92,8 @@ public final class MassFailureDetector {
     return massFailure(nowNanos);
   }
 
-  private void recordFailure(ClusterId cluster, PrimaryFailure primaryFailure, RegionOutageDetector fleet, long nowNanos) {
+  private void recordFailure(
+      ClusterId cluster, PrimaryFailure primaryFailure, RegionOutageDetector fleet, long nowNanos) {
     Failing before = lately.get(cluster);
     if (before != null && !before.loss().region().equals(primaryFailure.region())) {
       // The cluster was failed over, and its new primary has failed too.

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
-import org.failoverdashboard.core.api.GuardVeto;
 import org.jspecify.annotations.Nullable;
 
 /** Lists what blocks a requested operation, with the remedy, override and risk of each obstacle. */

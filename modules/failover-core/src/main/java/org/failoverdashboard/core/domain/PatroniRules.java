@@ -5,14 +5,14 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -52,7 +52,10 @@ public final class PatroniRules {
    * @return the wanted outcome, with a null subject if Patroni is to choose; or REFUSE
    */
   public static Decision decide(
-      DecisionSnapshot snapshot, DecisionOutcome wanted, @Nullable NodeId target, PatroniCluster patroni) {
+      DecisionSnapshot snapshot,
+      DecisionOutcome wanted,
+      @Nullable NodeId target,
+      PatroniCluster patroni) {
     List<GuardVeto> vetoes = vetoes(snapshot);
     if (!vetoes.isEmpty()) {
       String all = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
@@ -78,7 +81,10 @@ public final class PatroniRules {
   }
 
   private static Decision decide(
-      DecisionSnapshot snapshot, DecisionOutcome wanted, @Nullable Node named, PatroniCluster patroni) {
+      DecisionSnapshot snapshot,
+      DecisionOutcome wanted,
+      @Nullable Node named,
+      PatroniCluster patroni) {
     Optional<Refusal> refusal =
         wanted == DecisionOutcome.FAIL_OVER
             ? failover(snapshot, named, patroni)
@@ -87,7 +93,8 @@ public final class PatroniRules {
     return refusal
         .or(() -> otherLeader(snapshot.observations().cluster(), patroni))
         .or(() -> target(named, patroni))
-        .map(it -> decision(snapshot, it.rule(), DecisionOutcome.REFUSE, it.reason(), null, List.of()))
+        .map(it ->
+            decision(snapshot, it.rule(), DecisionOutcome.REFUSE, it.reason(), null, List.of()))
         .orElseGet(() ->
             decision(snapshot, RULE, wanted, asked(wanted, named, patroni), subject, List.of()));
   }
@@ -105,7 +112,10 @@ public final class PatroniRules {
    */
   private static Optional<Node> best(List<PromotionCandidate> targets, PatroniCluster patroni) {
     List<Node> eligible =
-        targets.stream().filter(PromotionCandidate::eligible).map(PromotionCandidate::node).toList();
+        targets.stream()
+            .filter(PromotionCandidate::eligible)
+            .map(PromotionCandidate::node)
+            .toList();
     return eligible.stream()
         .filter(node -> notSynchronous(node, patroni).or(() -> target(node, patroni)).isEmpty())
         .findFirst()
@@ -240,7 +250,8 @@ public final class PatroniRules {
     return member.state().isEmpty() ? "unknown" : member.state();
   }
 
-  private static String asked(DecisionOutcome wanted, @Nullable Node named, PatroniCluster patroni) {
+  private static String asked(
+      DecisionOutcome wanted, @Nullable Node named, PatroniCluster patroni) {
     String from = patroni.leader().map(leader -> " from " + leader.name()).orElse("");
     String to = named == null ? "" : " to " + named.name();
     return "Patroni is asked to "

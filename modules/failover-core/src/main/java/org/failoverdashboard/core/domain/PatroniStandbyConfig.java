@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param port the matching ports
  * @param slot the replication slot; null if unset
  */
-public record PatroniStandbyConfig(@Nullable String host, @Nullable String port, @Nullable String slot) {
+public record PatroniStandbyConfig(
+    @Nullable String host, @Nullable String port, @Nullable String slot) {
   private static final String KEY = "standby_cluster";
   private static final String SLOT = "primary_slot_name";
   private static final String SLOTS = "slots";
@@ -29,7 +30,8 @@ public record PatroniStandbyConfig(@Nullable String host, @Nullable String port,
   /** Empty for a main cluster. */
   public static Optional<PatroniStandbyConfig> of(Map<String, Object> config) {
     return config.get(KEY) instanceof Map<?, ?> said
-        ? Optional.of(new PatroniStandbyConfig(text(said, "host"), text(said, "port"), text(said, SLOT)))
+        ? Optional.of(
+            new PatroniStandbyConfig(text(said, "host"), text(said, "port"), text(said, SLOT)))
         : Optional.empty();
   }
 

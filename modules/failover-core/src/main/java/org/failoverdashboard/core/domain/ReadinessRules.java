@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
@@ -48,8 +48,11 @@ public final class ReadinessRules {
    */
   private static DecisionFacts checked(DecisionSnapshot supposed, Readiness readiness) {
     Set<NodeId> barred =
-        standbys(supposed, node -> readiness.standbyBlocker(node, Severity::forbidsFailover).isPresent());
-    DecisionSnapshot cut = supposed.without(standbys(supposed, node -> !readiness.canBeDetached(node)));
+        standbys(
+            supposed,
+            node -> readiness.standbyBlocker(node, Severity::forbidsFailover).isPresent());
+    DecisionSnapshot cut =
+        supposed.without(standbys(supposed, node -> !readiness.canBeDetached(node)));
     Cluster cluster = cut.observations().cluster();
     DecisionFacts facts =
         DecisionFacts.of(
@@ -109,14 +112,16 @@ public final class ReadinessRules {
    * Adopts the node that an external manager promoted, even if it lacks data: that manager has
    * accepted the loss.
    */
-  public static Optional<Decision> adoptExternalPromotion(DecisionSnapshot snapshot, Decision decision) {
+  public static Optional<Decision> adoptExternalPromotion(
+      DecisionSnapshot snapshot, Decision decision) {
     ClusterObservations seen = snapshot.observations();
     if (!isUndecided(decision.outcome()) || seen.cluster().paused() || !isLost(snapshot)) {
       return Optional.empty();
     }
     List<NodeObservations> heirs =
         SuccessorDetector.allExternallyPromoted(seen)
-            .filter(node -> node.acceptsWrites() && SuccessorDetector.promotedAfterPrimaryLoss(seen, node))
+            .filter(node ->
+                node.acceptsWrites() && SuccessorDetector.promotedAfterPrimaryLoss(seen, node))
             .toList();
     return heirs.size() == 1 && SuccessorDetector.otherWritableNodes(seen).size() == 1
         ? Optional.of(adopted(decision, heirs.getFirst().node()))
@@ -217,7 +222,8 @@ public final class ReadinessRules {
   }
 
   /** That candidate, unless a check bars it. */
-  static PromotionCandidate barred(PromotionCandidate candidate, Readiness readiness, Predicate<Severity> forbids) {
+  static PromotionCandidate barred(
+      PromotionCandidate candidate, Readiness readiness, Predicate<Severity> forbids) {
     Node node = candidate.node();
     return readiness
         .standbyBlocker(node, forbids)

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failureDomains the failure domain of each region code
  */
-public record RegionOutageDetector(List<ClusterObserved> clusters, Map<String, String> failureDomains) {
+public record RegionOutageDetector(
+    List<ClusterObserved> clusters, Map<String, String> failureDomains) {
   /** The time after a failure by which frequently probed nodes have been probed again. */
   private static final Duration ASKED = Duration.ofMillis(500);
 
@@ -87,7 +88,8 @@ public record RegionOutageDetector(List<ClusterObserved> clusters, Map<String, S
     }
   }
 
-  public static RegionOutageDetector of(List<ClusterObserved> clusters, Collection<Region> regions) {
+  public static RegionOutageDetector of(
+      List<ClusterObserved> clusters, Collection<Region> regions) {
     return new RegionOutageDetector(
         clusters, regions.stream().collect(toMap(Region::code, Region::failureDomain)));
   }
@@ -151,7 +153,8 @@ public record RegionOutageDetector(List<ClusterObserved> clusters, Map<String, S
             seen.observations().cluster().id(),
             primary == null
                 ? new PrimaryFailure("", nowNanos)
-                : new PrimaryFailure(primary.node().region(), primary.unusableSince().orElse(nowNanos)));
+                : new PrimaryFailure(
+                    primary.node().region(), primary.unusableSince().orElse(nowNanos)));
       }
     }
     return losses;
@@ -182,7 +185,11 @@ public record RegionOutageDetector(List<ClusterObserved> clusters, Map<String, S
       Collection<PrimaryFailure> together, UnaryOperator<String> placeOf, long nowNanos) {
     Map<String, Long> lost =
         together.stream()
-            .collect(groupingBy(primaryFailure -> placeOf.apply(primaryFailure.region()), TreeMap::new, counting()));
+            .collect(
+                groupingBy(
+                    primaryFailure -> placeOf.apply(primaryFailure.region()),
+                    TreeMap::new,
+                    counting()));
     Map.Entry<String, Long> most =
         lost.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(null);
     if (most == null) {
@@ -275,7 +282,8 @@ public record RegionOutageDetector(List<ClusterObserved> clusters, Map<String, S
     return primary.unusableSince().isPresent()
         && seen.observations().others().stream()
             .filter(node -> !placeOf.apply(node.node().region()).equals(place))
-            .anyMatch(node -> node.current().isPresent() && node.receivedMessageSince(lost + limit));
+            .anyMatch(
+                node -> node.current().isPresent() && node.receivedMessageSince(lost + limit));
   }
 
   private static String names(Map<String, Long> places) {

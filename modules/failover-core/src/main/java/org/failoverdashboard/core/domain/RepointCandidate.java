@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning;
 import org.failoverdashboard.monitoring.api.observations.LastWalMessage;
-import org.failoverdashboard.monitoring.api.observations.WalLineage;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.monitoring.api.observations.WalLineage;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +48,8 @@ public record RepointCandidate(
    */
   public static List<RepointCandidate> cascades(ClusterObservations seen) {
     return standbys(seen).stream()
-        .filter(node -> node.isOfItsDatabase() && node.follows() && node.upstreamStandby().isPresent())
+        .filter(
+            node -> node.isOfItsDatabase() && node.follows() && node.upstreamStandby().isPresent())
         .toList();
   }
 

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -46,7 +46,8 @@ public final class RuleTable {
                   "stray-primary",
                   "another node accepts writes on an earlier timeline than the"
                       + " published primary, or alongside it on the same timeline",
-                  facts -> facts.unpublishedWriters().stream().anyMatch(stray -> toFence(facts, stray)),
+                  facts ->
+                      facts.unpublishedWriters().stream().anyMatch(stray -> toFence(facts, stray)),
                   DecisionOutcome.FENCE,
                   "a former primary, or a node whose promotion was abandoned, has"
                       + " returned and must not accept writes")
@@ -95,7 +96,8 @@ public final class RuleTable {
                   facts ->
                       facts.writable().size() > 1
                           && (facts.primaryWrites() || facts.cluster().primary() == null)
-                          && facts.unpublishedWriters().stream().anyMatch(stray -> !behind(facts, stray)),
+                          && facts.unpublishedWriters().stream()
+                              .anyMatch(stray -> !behind(facts, stray)),
                   DecisionOutcome.REFUSE,
                   "each may have commits that the other lacks, so an operator must"
                       + " choose the primary")
@@ -169,7 +171,8 @@ public final class RuleTable {
                       facts.diagnosedWithoutFailover(Kind.NO_PRIMARY)
                           && quiesced(facts).isPresent()
                           && facts.snapshot().observations().complete()
-                          && SuccessorDetector.externallyPromoted(facts.snapshot().observations()).isEmpty(),
+                          && SuccessorDetector.externallyPromoted(facts.snapshot().observations())
+                              .isEmpty(),
                   DecisionOutcome.RELEASE,
                   "an instance that stalled during a switchover blocked writes after"
                       + " the switchover was rolled back")
@@ -203,7 +206,9 @@ public final class RuleTable {
                   "seen-by-others",
                   "this instance cannot reach the primary, but another instance can",
                   facts ->
-                      facts.diagnosis().primaryLost() && !facts.failoverRequired() && !facts.seenBy().isEmpty(),
+                      facts.diagnosis().primaryLost()
+                          && !facts.failoverRequired()
+                          && !facts.seenBy().isEmpty(),
                   DecisionOutcome.WATCH,
                   "the problem is this instance's connection, not the primary")
               .withReason(RuleTable::seenByOthers),
@@ -259,7 +264,8 @@ public final class RuleTable {
                   DecisionOutcome.REFUSE,
                   "each timeline may have commits that the other lacks, so an operator"
                       + " must choose one")
-              .withReason(facts -> facts.competingHistories().map(FailoverRefusal::reason).orElse("")),
+              .withReason(
+                  facts -> facts.competingHistories().map(FailoverRefusal::reason).orElse("")),
           row(
                   "no-candidate",
                   "a failover is required, but no standby can be promoted",
@@ -278,7 +284,9 @@ public final class RuleTable {
                   DataLossEstimator.SPLIT_BRAIN_RISK,
                   "a failover is required, but the primary may still be running, and"
                       + " detaching its standbys would not block all its commits",
-                  facts -> facts.failoverRequired() && refusedBy(facts, DataLossEstimator.SPLIT_BRAIN_RISK),
+                  facts ->
+                      facts.failoverRequired()
+                          && refusedBy(facts, DataLossEstimator.SPLIT_BRAIN_RISK),
                   DecisionOutcome.REFUSE,
                   "it could keep acknowledging writes alongside the new primary (split" + " brain)")
               .withReason(facts -> facts.lossRefused().map(FailoverRefusal::reason).orElse("")),
@@ -291,7 +299,8 @@ public final class RuleTable {
                           && facts.order() != null
                           && facts.diagnosis() == Kind.WRITES_STALLED
                           && facts.snapshot().observations().primaryOutOfSpace()
-                          && !ManualFailoverRequest.isOverridden(facts.order(), OperationBlockers.NO_SPACE),
+                          && !ManualFailoverRequest.isOverridden(
+                              facts.order(), OperationBlockers.NO_SPACE),
                   DecisionOutcome.FAIL_OVER,
                   "the request is executed; a dry run warns that the standbys hold the"
                       + " same data")
@@ -325,7 +334,8 @@ public final class RuleTable {
                   "a node accepts writes on an earlier timeline, but it is in"
                       + " maintenance or has a different system identifier, or the cluster is"
                       + " paused",
-                  facts -> facts.unpublishedWriters().stream().anyMatch(stray -> behind(facts, stray)),
+                  facts ->
+                      facts.unpublishedWriters().stream().anyMatch(stray -> behind(facts, stray)),
                   DecisionOutcome.REFUSE,
                   "an operator may be working on it, so it is reported but not fenced")
               .withReason(RuleTable::notFencedReason),
@@ -402,11 +412,13 @@ public final class RuleTable {
   private static Optional<NodeObservations> promotedByHand(DecisionFacts facts) {
     boolean primaryGone =
         facts.diagnosis() == Kind.PRIMARY_DEAD || facts.diagnosis() == Kind.NO_PRIMARY;
-    boolean passedOver = ManualFailoverRequest.isOverridden(facts.order(), TimelineDivergence.COMPETING);
+    boolean passedOver =
+        ManualFailoverRequest.isOverridden(facts.order(), TimelineDivergence.COMPETING);
     return primaryGone && !passedOver
         ? facts.unpublishedWriters().stream()
             .filter(stray -> ahead(facts, stray) && ofThisDatabase(facts, stray))
-            .filter(stray -> SuccessorDetector.promotedAfterPrimaryLoss(facts.snapshot().observations(), stray))
+            .filter(stray ->
+                SuccessorDetector.promotedAfterPrimaryLoss(facts.snapshot().observations(), stray))
             .findFirst()
         : Optional.empty();
   }
@@ -420,7 +432,8 @@ public final class RuleTable {
                 .map(node -> unfenced(node, known.why())))
         .findFirst()
         .or(() ->
-            facts.diagnosedWithoutFailover(Kind.TWO_PRIMARIES) && facts.unpublishedWriters().isEmpty()
+            facts.diagnosedWithoutFailover(Kind.TWO_PRIMARIES)
+                    && facts.unpublishedWriters().isEmpty()
                 ? Optional.of(facts.snapshot().diagnosis().evidence())
                 : Optional.empty());
   }
@@ -455,7 +468,10 @@ public final class RuleTable {
   }
 
   private static NodeObservations stray(DecisionFacts facts) {
-    return facts.unpublishedWriters().stream().filter(it -> toFence(facts, it)).findFirst().orElseThrow();
+    return facts.unpublishedWriters().stream()
+        .filter(it -> toFence(facts, it))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static boolean toFence(DecisionFacts facts, NodeObservations stray) {
@@ -520,7 +536,8 @@ public final class RuleTable {
 
   private static String requestReason(DecisionFacts facts) {
     ManualFailoverRequest failoverRequest = Objects.requireNonNull(facts.order());
-    return "requested by %s: %s; %s".formatted(failoverRequest.actor().name(), failoverRequest.reason(), dead(facts));
+    return "requested by %s: %s; %s"
+        .formatted(failoverRequest.actor().name(), failoverRequest.reason(), dead(facts));
   }
 
   private static String dead(DecisionFacts facts) {
@@ -560,7 +577,11 @@ public final class RuleTable {
 
     /** Creates a rule whose reason is the evidence of the diagnosis. */
     static Rule row(
-        String id, String condition, Predicate<DecisionFacts> applies, DecisionOutcome outcome, String why) {
+        String id,
+        String condition,
+        Predicate<DecisionFacts> applies,
+        DecisionOutcome outcome,
+        String why) {
       return new Rule(
           id,
           condition,

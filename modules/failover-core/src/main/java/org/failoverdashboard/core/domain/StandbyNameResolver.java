@@ -73,7 +73,8 @@ public final class StandbyNameResolver {
 
   private static List<String> listedBy(NodeObservations server) {
     String names = server.lastKnown().map(ServerState::synchronousStandbyNames).orElse("");
-    String meant = FencingStandbyNames.isFencingValue(names) ? FencingStandbyNames.replaced(names) : names;
+    String meant =
+        FencingStandbyNames.isFencingValue(names) ? FencingStandbyNames.replaced(names) : names;
     return meant == null ? List.of() : SynchronousSetting.of(meant).names();
   }
 }

@@ -3,14 +3,14 @@ package org.failoverdashboard.core.domain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +25,14 @@ public final class SwitchoverRules {
    * @param readiness the result of the readiness checks
    * @return SWITCH_OVER with the target as its subject, or REFUSE
    */
-  public static Decision decide(DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
+  public static Decision decide(
+      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     return decide(snapshot, wanted, readiness, vetoes(snapshot, readiness));
   }
 
   /** Decides about a drill: a switchover that the policy must allow as well. */
-  public static Decision drill(DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
+  public static Decision drill(
+      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     List<GuardVeto> vetoes = vetoes(snapshot, readiness);
     if (!snapshot.observations().cluster().policy().drillsAllowed()) {
       vetoes.add(
@@ -49,7 +51,10 @@ public final class SwitchoverRules {
   }
 
   private static Decision decide(
-      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness, List<GuardVeto> vetoes) {
+      DecisionSnapshot snapshot,
+      @Nullable NodeId wanted,
+      Readiness readiness,
+      List<GuardVeto> vetoes) {
     List<PromotionCandidate> targets = SwitchoverTargets.of(snapshot, wanted, readiness);
     PromotionCandidate target = target(targets, wanted);
     if (!vetoes.isEmpty()) {
@@ -77,7 +82,8 @@ public final class SwitchoverRules {
         snapshot.votes());
   }
 
-  private static @Nullable PromotionCandidate target(List<PromotionCandidate> targets, @Nullable NodeId wanted) {
+  private static @Nullable PromotionCandidate target(
+      List<PromotionCandidate> targets, @Nullable NodeId wanted) {
     return targets.stream()
         .filter(it -> wanted == null ? it.eligible() : it.node().id().equals(wanted))
         .findFirst()
@@ -85,8 +91,20 @@ public final class SwitchoverRules {
   }
 
   private static Decision refuse(
-      String rule, String reason, List<PromotionCandidate> targets, List<GuardVeto> vetoes, DecisionSnapshot snapshot) {
+      String rule,
+      String reason,
+      List<PromotionCandidate> targets,
+      List<GuardVeto> vetoes,
+      DecisionSnapshot snapshot) {
     return new Decision(
-        rule, DecisionOutcome.REFUSE, reason, null, targets, null, vetoes, List.of(), snapshot.votes());
+        rule,
+        DecisionOutcome.REFUSE,
+        reason,
+        null,
+        targets,
+        null,
+        vetoes,
+        List.of(),
+        snapshot.votes());
   }
 }

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -16,7 +17,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,8 @@ public final class SwitchoverTargets {
    *
    * @param wanted the requested standby; null if any may be chosen
    */
-  static List<PromotionCandidate> of(DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
+  static List<PromotionCandidate> of(
+      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     Policy policy = snapshot.observations().cluster().policy();
     return DecisionFacts.of(snapshot).candidates().stream()
         .map(candidate -> leaving(candidate, wanted))
@@ -89,7 +90,8 @@ public final class SwitchoverTargets {
         : candidate;
   }
 
-  private static PromotionCandidate judged(DecisionSnapshot snapshot, PromotionCandidate candidate) {
+  private static PromotionCandidate judged(
+      DecisionSnapshot snapshot, PromotionCandidate candidate) {
     if (!candidate.eligible()) {
       return candidate;
     }
@@ -102,7 +104,8 @@ public final class SwitchoverTargets {
     return candidate.withBlocker(bar);
   }
 
-  private static @Nullable String doesNotStream(DecisionSnapshot snapshot, NodeObservations target) {
+  private static @Nullable String doesNotStream(
+      DecisionSnapshot snapshot, NodeObservations target) {
     if (!streams(target)) {
       return "is not streaming from the primary";
     }
@@ -111,7 +114,8 @@ public final class SwitchoverTargets {
         .orElse(null);
   }
 
-  private static @Nullable String isTooFarBehind(DecisionSnapshot snapshot, NodeObservations target) {
+  private static @Nullable String isTooFarBehind(
+      DecisionSnapshot snapshot, NodeObservations target) {
     long behind =
         position(snapshot.observations().primary())
             .flatMap(primary ->
@@ -134,7 +138,8 @@ public final class SwitchoverTargets {
   }
 
   /** The former primary does not count, because it rejoins later. */
-  private static @Nullable String wouldWaitForStandbys(DecisionSnapshot snapshot, NodeObservations target) {
+  private static @Nullable String wouldWaitForStandbys(
+      DecisionSnapshot snapshot, NodeObservations target) {
     List<Node> followers =
         snapshot.observations().others().stream()
             .filter(SwitchoverTargets::streams)

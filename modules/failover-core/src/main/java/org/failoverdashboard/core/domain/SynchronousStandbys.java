@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -17,8 +17,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * The synchronous quorum of the former primary: which standbys could confirm a commit, and how many
  * had to.
  *
- * <p>Assumes that sessions do not lower {@code synchronous_commit}; {@link DataLoss.Unwaited} covers
- * those that do.
+ * <p>Assumes that sessions do not lower {@code synchronous_commit}; {@link DataLoss.Unwaited}
+ * covers those that do.
  *
  * @param needed W: how many must flush a commit before it is acknowledged; 0 if none
  * @param possible N: how many receivers could have confirmed a commit
@@ -79,7 +79,8 @@ record SynchronousStandbys(
     SynchronousCommitConfig waited = preFailoverTopology.waited();
     List<StandbyNameResolver.Named> others =
         preFailoverTopology.standbys().stream()
-            .map(node -> new StandbyNameResolver.Named(fold(node.name()), fold(waited.nameOf(node))))
+            .map(
+                node -> new StandbyNameResolver.Named(fold(node.name()), fold(waited.nameOf(node))))
             .toList();
     return preFailoverTopology.cluster().node(preFailoverTopology.oldPrimary()).stream()
         .flatMap(node ->

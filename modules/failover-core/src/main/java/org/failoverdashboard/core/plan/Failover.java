@@ -6,15 +6,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.plan.FailoverState.Trigger;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,17 +77,32 @@ public final class Failover {
     this.report = report;
     this.advisor = failoverAdvisor;
     this.timeouts = stepTimeouts;
-    this.stepAuthorizer = new StepAuthorizer(claim, failoverLog, report, time, stepTimeouts.intent());
-    this.formerPrimaryFencer = new FormerPrimaryFencer(claim.electorate(), nodeOperations, parallelExecutor, stepAuthorizer, time);
-    this.firstWriteCheck = new FirstWriteCheck(claim, nodeOperations, failoverLog, stepAuthorizer, report, stepTimeouts);
+    this.stepAuthorizer =
+        new StepAuthorizer(claim, failoverLog, report, time, stepTimeouts.intent());
+    this.formerPrimaryFencer =
+        new FormerPrimaryFencer(
+            claim.electorate(), nodeOperations, parallelExecutor, stepAuthorizer, time);
+    this.firstWriteCheck =
+        new FirstWriteCheck(
+            claim, nodeOperations, failoverLog, stepAuthorizer, report, stepTimeouts);
     this.standbys =
-        new FailoverStandbys(claim, nodeOperations, failoverLog, parallelExecutor, stepAuthorizer, report, stepTimeouts);
+        new FailoverStandbys(
+            claim,
+            nodeOperations,
+            failoverLog,
+            parallelExecutor,
+            stepAuthorizer,
+            report,
+            stepTimeouts);
   }
 
   /** Queries the upstream of each standby. This changes nothing and needs no claim. */
   public static ParallelExecutor.Pending<NodeOperations.Upstream> prefetchUpstreams(
-      PreFailoverTopology preFailoverTopology, NodeOperations nodeOperations, ParallelExecutor parallelExecutor) {
-    return parallelExecutor.begin(FailoverStandbys.detachable(preFailoverTopology).toList(), nodeOperations::upstream);
+      PreFailoverTopology preFailoverTopology,
+      NodeOperations nodeOperations,
+      ParallelExecutor parallelExecutor) {
+    return parallelExecutor.begin(
+        FailoverStandbys.detachable(preFailoverTopology).toList(), nodeOperations::upstream);
   }
 
   /**
@@ -107,7 +122,8 @@ public final class Failover {
             .orElse(null);
     return manager == null
         ? resume(FailoverProgress.NONE)
-        : abandonWithoutRollback(null, MANAGED, manager + " is running on the standbys and manages failover");
+        : abandonWithoutRollback(
+            null, MANAGED, manager + " is running on the standbys and manages failover");
   }
 
   /** Loads the progress of a previous attempt. */
@@ -132,7 +148,8 @@ public final class Failover {
     return resume(progress, false);
   }
 
-  private FailoverResult resume(FailoverProgress progress, boolean proved) throws InterruptedException {
+  private FailoverResult resume(FailoverProgress progress, boolean proved)
+      throws InterruptedException {
     loadProgress(progress);
     try {
       Optional<Node> promoting =
@@ -160,8 +177,8 @@ public final class Failover {
    * Abandons a previous attempt because a node was promoted externally. The former primary stays
    * fenced. Unavailable standbys are repointed later.
    */
-  public FailoverResult yieldToExternalPromotion(FailoverProgress progress, String rule, String reason)
-      throws InterruptedException {
+  public FailoverResult yieldToExternalPromotion(
+      FailoverProgress progress, String rule, String reason) throws InterruptedException {
     loadProgress(progress);
     try {
       reattachStandbys();
@@ -176,7 +193,8 @@ public final class Failover {
    * again. A standby with a pending promotion does not stream (PostgreSQL's xlogrecovery.c, {@code
    * WaitForWALToBecomeAvailable}), so it stays fenced until it streams.
    */
-  public FailoverResult cancelPromotion(FailoverProgress progress, Node chosen) throws InterruptedException {
+  public FailoverResult cancelPromotion(FailoverProgress progress, Node chosen)
+      throws InterruptedException {
     loadProgress(progress);
     try {
       if (fenceCandidate(chosen)) {
@@ -222,7 +240,8 @@ public final class Failover {
     }
   }
 
-  private FailoverResult promoteBest(boolean proved) throws FailoverLogException, InterruptedException {
+  private FailoverResult promoteBest(boolean proved)
+      throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.tryToFence();
     detachAll();
     return switch (standbys.selectCandidate(proved && !topology().mayLive())) {
@@ -253,7 +272,8 @@ public final class Failover {
     return standbys.recordDetachIntent();
   }
 
-  FailoverResult promote(Node chosen, DataLoss loss) throws FailoverLogException, InterruptedException {
+  FailoverResult promote(Node chosen, DataLoss loss)
+      throws FailoverLogException, InterruptedException {
     GuardVeto objection = advisor.currentVeto(topology()).orElse(null);
     if (objection != null && standbys.noneExcluded()) {
       return abandon("vetoed", objection.reason());
@@ -277,7 +297,8 @@ public final class Failover {
   }
 
   /** Completes a recorded promotion. No other node may be promoted unless this one fails. */
-  private FailoverResult finishPromotionOf(Node chosen) throws FailoverLogException, InterruptedException {
+  private FailoverResult finishPromotionOf(Node chosen)
+      throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.tryToFence();
     return finish(chosen, null);
   }
@@ -294,7 +315,13 @@ public final class Failover {
     Duration limit = others.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
     state = state.after(Trigger.RECORD_PROMOTION);
     stepAuthorizer.recordIntent(
-        Map.of(FailoverStep.PROMOTE, List.of(chosen), FailoverStep.REPOINT, others, FailoverStep.PROVE, List.of(chosen)));
+        Map.of(
+            FailoverStep.PROMOTE,
+            List.of(chosen),
+            FailoverStep.REPOINT,
+            others,
+            FailoverStep.PROVE,
+            List.of(chosen)));
     state = state.after(Trigger.PROMOTE);
     if (formerPrimaryFencer.wasAttempted()) {
       // The former primary may restart before a promotion with a long replay ends.
@@ -343,11 +370,14 @@ public final class Failover {
    * Unfences the returned primary, because the candidate may be stuck indefinitely. The next
    * attempt calls {@link #cancelPromotion}.
    */
-  private FailoverResult unfenceFormerPrimary(String late) throws FailoverLogException, InterruptedException {
+  private FailoverResult unfenceFormerPrimary(String late)
+      throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.cancel();
     List<Node> fenced = formerPrimaryFencer.toUnfence();
     stepAuthorizer.recordIntent(Map.of(FailoverStep.LIFT, fenced));
-    executor.begin(fenced, node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node))).await();
+    executor
+        .begin(fenced, node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
+        .await();
     return new FailoverResult.Suspended(
         late + "; " + topology().oldPrimaryName() + " has returned and remains the primary");
   }
@@ -376,14 +406,18 @@ public final class Failover {
    * @param late the stuck candidate's position; null if unknown, in which case it may have left
    *     recovery
    */
-  private boolean mayReplace(CandidateSelector.Choice.Promote next, @Nullable StandbyPosition late) {
+  private boolean mayReplace(
+      CandidateSelector.Choice.Promote next, @Nullable StandbyPosition late) {
     StandbyPosition standbyPosition = standbys.position(next.node());
     if (late == null || standbyPosition == null) {
       return false;
     }
     boolean holdsAsMuch =
-        standbyPosition.timeline() == late.timeline() && standbyPosition.position().compareTo(late.position()) >= 0;
-    boolean free = standbyPosition.heldUpBy() == null || waitedForRecovery.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
+        standbyPosition.timeline() == late.timeline()
+            && standbyPosition.position().compareTo(late.position()) >= 0;
+    boolean free =
+        standbyPosition.heldUpBy() == null
+            || waitedForRecovery.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
     return free && (!next.loss().isAtRisk() || holdsAsMuch);
   }
 
@@ -391,7 +425,8 @@ public final class Failover {
   private boolean fenceCandidate(Node late) throws FailoverLogException, InterruptedException {
     stepAuthorizer.recordIntent(Map.of(FailoverStep.FENCE, List.of(late)));
     try {
-      return stepAuthorizer.runStep(FailoverStep.FENCE, late, () -> nodeOperations.fenceInRecovery(late));
+      return stepAuthorizer.runStep(
+          FailoverStep.FENCE, late, () -> nodeOperations.fenceInRecovery(late));
     } catch (NodeOperationException unknown) {
       return false;
     }
@@ -409,7 +444,8 @@ public final class Failover {
     report.published(chosen);
   }
 
-  private void awaitFollowers(Node chosen, ParallelExecutor.Pending<Node> following, List<Node> others)
+  private void awaitFollowers(
+      Node chosen, ParallelExecutor.Pending<Node> following, List<Node> others)
       throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.retryFor(timeouts.follow());
     Collection<Node> streaming = following.await().keySet();
@@ -438,7 +474,8 @@ public final class Failover {
    * Reattaches the standbys, unfences the former primary and ends the failover. If the primary is
    * back, unavailable standbys are left to be repointed later.
    */
-  FailoverResult rollBack(String rule, String reason) throws FailoverLogException, InterruptedException {
+  FailoverResult rollBack(String rule, String reason)
+      throws FailoverLogException, InterruptedException {
     state = state.after(Trigger.ROLL_BACK);
     formerPrimaryFencer.cancel();
     List<Node> cut = standbys.possiblyDetached();
@@ -447,12 +484,16 @@ public final class Failover {
     int restored = standbys.restore(cut);
     int lifted =
         executor
-            .begin(fenced, node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
+            .begin(
+                fenced,
+                node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
             .await()
             .size();
     if (restored < standbys.possiblyDetached().size() && !rule.equals(PRIMARY_BACK)) {
       return new FailoverResult.Suspended(
-          reason + "; not every standby could be reattached" + standbys.errors(FailoverStep.RESTORE));
+          reason
+              + "; not every standby could be reattached"
+              + standbys.errors(FailoverStep.RESTORE));
     }
     if (lifted < fenced.size()) {
       return new FailoverResult.Suspended(

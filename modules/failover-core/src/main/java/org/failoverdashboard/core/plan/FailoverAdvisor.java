@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.plan;
 
 import java.util.Optional;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Gives a running failover access to the current monitoring and leadership state. */

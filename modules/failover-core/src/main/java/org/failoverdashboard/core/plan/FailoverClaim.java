@@ -19,10 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param target the switchover target; null for a failover
  */
 public record FailoverClaim(
-    UUID id, UUID incident, long term, PreFailoverTopology electorate, long token, @Nullable NodeId target) {
+    UUID id,
+    UUID incident,
+    long term,
+    PreFailoverTopology electorate,
+    long token,
+    @Nullable NodeId target) {
 
   /** Creates a claim for a failover, which has no fixed target. */
-  public FailoverClaim(UUID id, UUID incident, long term, PreFailoverTopology electorate, long token) {
+  public FailoverClaim(
+      UUID id, UUID incident, long term, PreFailoverTopology electorate, long token) {
     this(id, incident, term, electorate, token, null);
   }
 
@@ -33,7 +39,8 @@ public record FailoverClaim(
 
   /** Returns a copy in which exactly these regions are closed. */
   public FailoverClaim withClosedRegions(Set<String> regions) {
-    return new FailoverClaim(id, incident, term, electorate.withClosedRegions(regions), token, target);
+    return new FailoverClaim(
+        id, incident, term, electorate.withClosedRegions(regions), token, target);
   }
 
   /**

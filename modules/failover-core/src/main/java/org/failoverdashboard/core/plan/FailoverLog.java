@@ -21,14 +21,16 @@ public interface FailoverLog {
   Duration WRITE_TIMEOUT = Duration.ofMillis(1_500);
 
   /** Atomically records the intent to run these steps on these nodes. */
-  void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException;
+  void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException;
 
   /**
    * Records the intent to detach these standbys. A previously stored upstream is kept.
    *
    * @param upstreams each standby's {@code primary_conninfo}, which is stored encrypted
    */
-  void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException;
+  void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
+      throws FailoverLogException;
 
   /**
    * Returns the last known {@code primary_conninfo}, or an empty string. Uses a cached value while

@@ -22,7 +22,8 @@ public record FailoverProgress(
     upstreams = Map.copyOf(upstreams);
   }
 
-  public FailoverProgress(@Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams) {
+  public FailoverProgress(
+      @Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams) {
     this(promoting, fencing, upstreams, false);
   }
 

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.domain.DataLossEstimator;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +105,8 @@ final class FailoverStandbys {
    * @param primaryEnded whether the former primary's processes are known to have ended
    */
   CandidateSelector.Choice selectCandidate(boolean primaryEnded) throws InterruptedException {
-    CandidateSelector.Choice choice = CandidateSelector.choose(topology(), readings.values(), excluded);
+    CandidateSelector.Choice choice =
+        CandidateSelector.choose(topology(), readings.values(), excluded);
     if (choice instanceof CandidateSelector.Choice.Refuse refuse
         && primaryEnded
         && excluded.isEmpty()
@@ -130,9 +131,7 @@ final class FailoverStandbys {
         .map(PromotionCandidate::node)
         .anyMatch(best ->
             DataLossEstimator.hasCommitQuorum(
-                topology(),
-                best,
-                followersOf(best).stream().filter(this::canFollowSoon).toList()));
+                topology(), best, followersOf(best).stream().filter(this::canFollowSoon).toList()));
   }
 
   /**
@@ -146,7 +145,10 @@ final class FailoverStandbys {
         .begin(
             undetached,
             node ->
-                authorizer.runStep(FailoverStep.CUT, node, () -> nodeOperations.pauseReplication(node, timeouts.cut())))
+                authorizer.runStep(
+                    FailoverStep.CUT,
+                    node,
+                    () -> nodeOperations.pauseReplication(node, timeouts.cut())))
         .await()
         .forEach((node, standbyPosition) -> readings.put(node.id(), standbyPosition));
   }
@@ -164,7 +166,8 @@ final class FailoverStandbys {
 
   NodeOperations.Promoted promote(Node chosen, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    NodeOperations.Promoted promoted = runStep(FailoverStep.PROMOTE, chosen, () -> nodeOperations.promote(chosen, timeout));
+    NodeOperations.Promoted promoted =
+        runStep(FailoverStep.PROMOTE, chosen, () -> nodeOperations.promote(chosen, timeout));
     promotedTimeline = promoted.timeline();
     return promoted;
   }
@@ -218,7 +221,8 @@ final class FailoverStandbys {
    * standbys.
    */
   Collection<Node> recordDetachIntent() throws FailoverLogException, InterruptedException {
-    List<Node> standbys = detachable(topology()).filter(node -> !excluded.contains(node.id())).toList();
+    List<Node> standbys =
+        detachable(topology()).filter(node -> !excluded.contains(node.id())).toList();
     ParallelExecutor.Pending<NodeOperations.Upstream> answers =
         asked == null ? executor.begin(standbys, nodeOperations::upstream) : asked;
     asked = null;
@@ -238,7 +242,9 @@ final class FailoverStandbys {
         each.setValue(upstreamBefore(each.getKey()));
       }
     }
-    authorizer.recordIntent(Map.of(FailoverStep.CUT, List.copyOf(now.keySet())), () -> failoverLog.recordDetachIntent(claim, now));
+    authorizer.recordIntent(
+        Map.of(FailoverStep.CUT, List.copyOf(now.keySet())),
+        () -> failoverLog.recordDetachIntent(claim, now));
     now.forEach((node, upstream) -> upstreams.putIfAbsent(node.id(), upstream));
     return now.keySet();
   }

@@ -81,6 +81,8 @@ final class FirstWriteCheck {
   private NodeOperations.WriteDurability write(Node primary, boolean standbys)
       throws NodeOperationException, InterruptedException {
     return stepAuthorizer.runStep(
-        FailoverStep.PROVE, primary, () -> nodeOperations.verifyWrite(primary, standbys, stepTimeouts.prove()));
+        FailoverStep.PROVE,
+        primary,
+        () -> nodeOperations.verifyWrite(primary, standbys, stepTimeouts.prove()));
   }
 }

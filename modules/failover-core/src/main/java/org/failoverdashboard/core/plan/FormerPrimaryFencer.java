@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,11 @@ final class FormerPrimaryFencer {
   private ParallelExecutor.@Nullable Pending<Node> watch;
 
   FormerPrimaryFencer(
-      PreFailoverTopology preFailoverTopology, NodeOperations nodeOperations, ParallelExecutor parallelExecutor, StepAuthorizer stepAuthorizer, Time time) {
+      PreFailoverTopology preFailoverTopology,
+      NodeOperations nodeOperations,
+      ParallelExecutor parallelExecutor,
+      StepAuthorizer stepAuthorizer,
+      Time time) {
     this.node = preFailoverTopology.fenceablePrimary();
     this.holdsAll = preFailoverTopology.waited().asynchronousExemptions().isEmpty();
     this.nodeOperations = nodeOperations;

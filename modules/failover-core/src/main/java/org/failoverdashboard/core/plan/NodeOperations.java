@@ -3,9 +3,9 @@ package org.failoverdashboard.core.plan;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 
 /** The operations that failovers and switchovers run on PostgreSQL nodes. All are idempotent. */
 public interface NodeOperations {
@@ -29,7 +29,8 @@ public interface NodeOperations {
   Upstream upstream(Node standby) throws NodeOperationException;
 
   /** Empties its {@code primary_conninfo}, waits until its receiver is gone, reads its position. */
-  StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException, InterruptedException;
+  StandbyPosition detach(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException;
 
   /**
    * Keeps a standby that has lost its primary from reconnecting, without writing to its disk, and
@@ -43,7 +44,8 @@ public interface NodeOperations {
   /**
    * Reads a detached standby again, once nothing would delay its promotion or the timeout expires.
    */
-  StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) throws NodeOperationException, InterruptedException;
+  StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience)
+      throws NodeOperationException, InterruptedException;
 
   /**
    * Promotes a standby and waits until it has left recovery. Terminates sessions that block replay.
@@ -51,7 +53,8 @@ public interface NodeOperations {
    *
    * @throws PromotionTimeoutException on timeout; the promotion remains pending
    */
-  Promoted promote(Node standby, Duration patience) throws NodeOperationException, InterruptedException;
+  Promoted promote(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException;
 
   /** How far a write was acknowledged. */
   enum WriteDurability {
@@ -155,7 +158,8 @@ public interface NodeOperations {
    * @param before the expected value; a different value may be a fence, and is not changed
    * @param names the new value; empty for asynchronous replication
    */
-  void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException;
+  void setSynchronousStandbys(Node primary, String before, String names)
+      throws NodeOperationException;
 
   /** Restores the standby's {@code primary_conninfo}. */
   void reattach(Node standby, String upstream) throws NodeOperationException;

@@ -7,10 +7,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,12 @@ final class StepAuthorizer {
   /** The error of the last write; null if it succeeded. */
   private volatile @Nullable FailoverLogException refusal;
 
-  StepAuthorizer(FailoverClaim claim, FailoverLog failoverLog, FailoverListener report, Time time, Duration fresh) {
+  StepAuthorizer(
+      FailoverClaim claim,
+      FailoverLog failoverLog,
+      FailoverListener report,
+      Time time,
+      Duration fresh) {
     this.claim = claim;
     this.failoverLog = failoverLog;
     this.report = report;
@@ -67,19 +72,22 @@ final class StepAuthorizer {
    * Also records the rollback steps, in case later writes fail. They are reported only when they
    * run.
    */
-  void recordIntent(Map<FailoverStep, List<Node>> steps, Map<FailoverStep, List<Node>> wayBack) throws FailoverLogException {
+  void recordIntent(Map<FailoverStep, List<Node>> steps, Map<FailoverStep, List<Node>> wayBack)
+      throws FailoverLogException {
     Map<FailoverStep, List<Node>> all = new EnumMap<>(wayBack);
     all.putAll(steps);
     recordIntent(steps, () -> failoverLog.recordIntent(claim, all));
   }
 
   /** Records an intent with a custom write instead of {@link FailoverLog#recordIntent}. */
-  void recordIntent(Map<FailoverStep, List<Node>> steps, Recording recording) throws FailoverLogException {
+  void recordIntent(Map<FailoverStep, List<Node>> steps, Recording recording)
+      throws FailoverLogException {
     record(steps, recording);
     steps.forEach(report::intended);
   }
 
-  private void record(Map<FailoverStep, List<Node>> steps, Recording recording) throws FailoverLogException {
+  private void record(Map<FailoverStep, List<Node>> steps, Recording recording)
+      throws FailoverLogException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       long before = time.nanoTime();
       tryTo(recording);
@@ -112,7 +120,8 @@ final class StepAuthorizer {
   }
 
   /** Takes a step on a node, and reports when it could not be taken. */
-  <T> T runStep(FailoverStep step, Node node, Effect<T> effect) throws NodeOperationException, InterruptedException {
+  <T> T runStep(FailoverStep step, Node node, Effect<T> effect)
+      throws NodeOperationException, InterruptedException {
     try {
       renew(step, node);
       return effect.take();

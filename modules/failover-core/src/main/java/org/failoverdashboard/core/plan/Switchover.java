@@ -6,13 +6,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,14 +184,17 @@ public final class Switchover {
             .toList();
     if (!left.isEmpty()) {
       try {
-        failover.authorizer().runStep(FailoverStep.QUIESCE, primary, () -> nodeOperations.endSenders(primary, left));
+        failover
+            .authorizer()
+            .runStep(FailoverStep.QUIESCE, primary, () -> nodeOperations.endSenders(primary, left));
       } catch (NodeOperationException told) {
         // That standby may need pg_rewind then. A primary that is gone fails at the next step.
       }
     }
   }
 
-  private FailoverResult catchUpAndPromote(Lsn end) throws FailoverLogException, InterruptedException {
+  private FailoverResult catchUpAndPromote(Lsn end)
+      throws FailoverLogException, InterruptedException {
     try {
       catchUp(end);
     } catch (NodeOperationException failed) {
@@ -201,7 +204,8 @@ public final class Switchover {
     return detachAndPromote(end);
   }
 
-  private void catchUp(Lsn end) throws NodeOperationException, FailoverLogException, InterruptedException {
+  private void catchUp(Lsn end)
+      throws NodeOperationException, FailoverLogException, InterruptedException {
     long begun = time.nanoTime();
     Lsn held = nodeOperations.catchUp(target, end, BETWEEN_RECORDS);
     for (int slices = 1; held.compareTo(end) < 0; slices++) {
@@ -227,10 +231,14 @@ public final class Switchover {
   private Lsn quiesced() throws NodeOperationException, InterruptedException {
     return failover
         .authorizer()
-        .runStep(FailoverStep.QUIESCE, primary, () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE));
+        .runStep(
+            FailoverStep.QUIESCE,
+            primary,
+            () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE));
   }
 
-  private FailoverResult detachAndPromote(Lsn end) throws FailoverLogException, InterruptedException {
+  private FailoverResult detachAndPromote(Lsn end)
+      throws FailoverLogException, InterruptedException {
     StandbyPosition held;
     try {
       held = detachTarget();
@@ -250,7 +258,8 @@ public final class Switchover {
   }
 
   /** Some delays, such as a slow archive, become visible only after the detach. */
-  private StandbyPosition detachTarget() throws NodeOperationException, FailoverLogException, InterruptedException {
+  private StandbyPosition detachTarget()
+      throws NodeOperationException, FailoverLogException, InterruptedException {
     StandbyPosition held = failover.standbys().detachNow(target);
     long begun = time.nanoTime();
     for (int slices = 0;
@@ -271,7 +280,8 @@ public final class Switchover {
   /** Returns why the target may lack acknowledged commits, or null. */
   private @Nullable String lacking(StandbyPosition standbyPosition, Lsn end) {
     if (standbyPosition.receivesFrom() != null) {
-      return "still receives WAL from %s after it was detached".formatted(standbyPosition.receivesFrom());
+      return "still receives WAL from %s after it was detached"
+          .formatted(standbyPosition.receivesFrom());
     }
     if (standbyPosition.timeline() != topology().timeline()) {
       return "is on timeline %d, and %s on %d"

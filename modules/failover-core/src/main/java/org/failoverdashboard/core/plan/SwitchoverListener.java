@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.plan;
 
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Receives the progress events of a switchover. Methods must not block. */
 public interface SwitchoverListener extends FailoverListener {

@@ -9,4 +9,5 @@ import org.jspecify.annotations.Nullable;
  * @param rejoinsByName whether that command receives the application name to stream with
  * @param controlRegion the region of the control database; null if not configured
  */
-public record DeploymentFacts(boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {}
+public record DeploymentFacts(
+    boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {}

@@ -3,12 +3,12 @@ package org.failoverdashboard.core.readiness;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.CidrRange;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.CidrRange;
 
 /**
  * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first
@@ -67,7 +67,11 @@ final class HbaRules {
           List<String> refused =
               clients.stream().filter(from -> !rules.isEmpty() && !admits(rules, from)).toList();
           boolean next =
-              facts.lost().bestCandidate().filter(it -> it.node().equals(standby.node())).isPresent();
+              facts
+                  .lost()
+                  .bestCandidate()
+                  .filter(it -> it.node().equals(standby.node()))
+                  .isPresent();
           Optional<Node> about =
               next && refused.size() == clients.size()
                   ? Optional.empty()

@@ -7,9 +7,9 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
 
 import java.util.List;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /** Advisory checks for archives, slots, certificates and passwords. They block nothing. */

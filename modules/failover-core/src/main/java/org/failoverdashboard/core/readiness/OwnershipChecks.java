@@ -28,7 +28,10 @@ final class OwnershipChecks {
               WATCHED,
               FORBIDS_BOTH,
               "the role may not promote or repoint any server",
-              facts -> facts.acts().lacksPrivileges() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
+              facts ->
+                  facts.acts().lacksPrivileges()
+                      ? Stream.of(Hit.everywhere("", ""))
+                      : Stream.empty(),
               "This cluster is monitored only: Failover Dashboard has no privileges to"
                   + " change it.",
               "No action is needed if another system handles failover, as on a managed"
@@ -136,7 +139,9 @@ final class OwnershipChecks {
                   facts.acts().foreignMarker().stream()
                       .map(ownershipMarker ->
                           Hit.everywhere(
-                              ownershipMarker.installation() + ", instance " + ownershipMarker.observer(),
+                              ownershipMarker.installation()
+                                  + ", instance "
+                                  + ownershipMarker.observer(),
                               facts.cluster().name())),
               "This cluster is monitored only, because another installation of Failover"
                   + " Dashboard manages it: {name}.",

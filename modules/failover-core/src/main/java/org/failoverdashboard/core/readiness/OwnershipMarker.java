@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * @param term the term in which this server was published as primary
  * @param observer the instance that wrote the marker, for display
  */
-public record OwnershipMarker(UUID installation, UUID cluster, int taken, long term, String observer) {
+public record OwnershipMarker(
+    UUID installation, UUID cluster, int taken, long term, String observer) {
   /** Sorts the effective marker last. */
   static final Comparator<OwnershipMarker> LATEST =
       Comparator.comparingInt(OwnershipMarker::taken)

@@ -11,7 +11,8 @@ import java.util.UUID;
  * @param acted it has started a failover or switchover, or is about to
  * @param acting one of its instances is running one now
  */
-public record OwnershipRecord(UUID installation, int taken, boolean fresh, boolean acted, boolean acting) {
+public record OwnershipRecord(
+    UUID installation, int taken, boolean fresh, boolean acted, boolean acting) {
   /** Returns the record for a cluster that the installation has never changed or taken over. */
   public static OwnershipRecord of(UUID installation) {
     return new OwnershipRecord(installation, 0, false, false, false);

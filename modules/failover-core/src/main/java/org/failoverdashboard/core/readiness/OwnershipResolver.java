@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param title this installation's ownership record
  * @param patroni the state reported by the configured Patroni; null if there is none
  */
-public record OwnershipResolver(List<ServerInspection> servers, OwnershipRecord title, @Nullable PatroniCluster patroni) {
+public record OwnershipResolver(
+    List<ServerInspection> servers, OwnershipRecord title, @Nullable PatroniCluster patroni) {
   public OwnershipResolver {
     servers = List.copyOf(servers);
   }
@@ -85,7 +86,9 @@ public record OwnershipResolver(List<ServerInspection> servers, OwnershipRecord 
 
   /** Returns whether the effective marker belongs to this installation. */
   public boolean isOwnedHere() {
-    return effectiveMarker().filter(ownershipMarker -> ownershipMarker.installation().equals(title.installation())).isPresent();
+    return effectiveMarker()
+        .filter(ownershipMarker -> ownershipMarker.installation().equals(title.installation()))
+        .isPresent();
   }
 
   /** Returns whether this installation must not change the servers. */
@@ -131,10 +134,13 @@ public record OwnershipResolver(List<ServerInspection> servers, OwnershipRecord 
             .map(ownershipMarker -> Math.max(ownershipMarker.taken(), title.taken()))
             .orElse(title.taken());
     OwnershipMarker own =
-        new OwnershipMarker(title.installation(), cluster.id().value(), taken, cluster.term(), observer);
+        new OwnershipMarker(
+            title.installation(), cluster.id().value(), taken, cluster.term(), observer);
     Optional<OwnershipMarker> ours = effectiveMarker().filter(own::hasSameOwner);
     boolean stands =
-        ours.filter(ownershipMarker -> ownershipMarker.taken() >= own.taken() && ownershipMarker.term() >= own.term()).isPresent();
+        ours.filter(ownershipMarker ->
+                ownershipMarker.taken() >= own.taken() && ownershipMarker.term() >= own.term())
+            .isPresent();
     boolean acts =
         cluster.policy().automaticFailover()
             || title.taken() > 0
@@ -160,8 +166,8 @@ public record OwnershipResolver(List<ServerInspection> servers, OwnershipRecord 
   public Optional<ServerInspection> publishedLater(Cluster cluster) {
     Comparator<ServerInspection> latest =
         Comparator.<ServerInspection>comparingLong(server -> termOn(server, cluster))
-            .thenComparing(
-                server -> !FencingStandbyNames.isFencingValue(server.setting("synchronous_standby_names")));
+            .thenComparing(server ->
+                !FencingStandbyNames.isFencingValue(server.setting("synchronous_standby_names")));
     List<ServerInspection> later =
         answered()
             .filter(server -> !server.inRecovery() && termOn(server, cluster) > cluster.term())

@@ -9,8 +9,8 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
 /** Checks for conditions that prevent the promotion of a standby. */
 final class PromotionChecks {

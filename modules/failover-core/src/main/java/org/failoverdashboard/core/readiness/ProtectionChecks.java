@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
-import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 
 /** Advisory checks for gaps in availability and commit durability. They block nothing. */
 final class ProtectionChecks {
@@ -96,7 +96,9 @@ final class ProtectionChecks {
                                   SynchronousCommitFindings.lessProtected(facts, primary, standby)
                                       .map(why ->
                                           Hit.on(
-                                              standby, why, SynchronousCommitFindings.protection(facts, primary)))
+                                              standby,
+                                              why,
+                                              SynchronousCommitFindings.protection(facts, primary)))
                                       .stream())),
               "If {node} is promoted, commits will be less protected: {name}.",
               "Use the same setting on all nodes and list every node in it. A server"
@@ -109,7 +111,8 @@ final class ProtectionChecks {
                   + " setting that enough streaming standbys satisfy",
               facts ->
                   facts.primary().stream()
-                      .flatMap(primary -> SynchronousCommitFindings.synchronousCommitSuspended(facts, primary)),
+                      .flatMap(primary ->
+                          SynchronousCommitFindings.synchronousCommitSuspended(facts, primary)),
               "{node} commits asynchronously, although {name} is configured for"
                   + " synchronous replication: recent commits can be lost if {node} fails.",
               "If synchronous replication was suspended (commit-alone), enable it"
@@ -143,7 +146,10 @@ final class ProtectionChecks {
                           facts
                               .exempt()
                               .map(owner ->
-                                  Hit.on(primary, owner, SynchronousCommitFindings.waitingAgain(owner)))),
+                                  Hit.on(
+                                      primary,
+                                      owner,
+                                      SynchronousCommitFindings.waitingAgain(owner)))),
               "Commits of {name} on {node} do not wait for a standby to flush them, so"
                   + " a failover may lose them.",
               "If this is not intended, enable synchronous_commit for them.",
@@ -197,8 +203,8 @@ final class ProtectionChecks {
                       .flatMap(standby ->
                           standby
                               .all(Kind.RECEIVER)
-                              .filter(
-                                  receiver -> !SynchronousCommitFindings.mayBeWaitedFor(facts, receiver.name()))
+                              .filter(receiver ->
+                                  !SynchronousCommitFindings.mayBeWaitedFor(facts, receiver.name()))
                               .map(receiver ->
                                   Hit.on(standby, receiver.name(), standby.node().name()))),
               "{node} streams as {name}, which synchronous_standby_names does not list,"
@@ -231,7 +237,8 @@ final class ProtectionChecks {
               facts ->
                   facts.lost().outcome() == DecisionOutcome.FAIL_OVER
                           && facts.primary().isPresent()
-                          && facts.cluster().policy().onSilenceWithoutQuorum() == FailureResponse.ALERT
+                          && facts.cluster().policy().onSilenceWithoutQuorum()
+                              == FailureResponse.ALERT
                       ? Stream.ofNullable(facts.lost().loss())
                           .flatMap(loss -> loss.splitBrainRisk().stream())
                           .map(why -> Hit.everywhere(why, ""))
@@ -267,7 +274,8 @@ final class ProtectionChecks {
   /** Returns whether too few nodes remain to enable synchronous replication again. */
   private static boolean areTooFew(ReadinessContext facts) {
     return facts.primary().stream()
-        .anyMatch(primary -> today(facts, primary.node()).size() - 1 < QuorumStandbyNames.FEWEST_STANDBYS);
+        .anyMatch(primary ->
+            today(facts, primary.node()).size() - 1 < QuorumStandbyNames.FEWEST_STANDBYS);
   }
 
   /** Returns the primary and the promotable nodes. */

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SharedApplicationName;
@@ -35,9 +35,11 @@ record ReadinessContext(
     OwnershipResolver acts,
     List<Finding> found) {
 
-  static ReadinessContext of(DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver acts) {
+  static ReadinessContext of(
+      DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver acts) {
     ReadinessContext all =
-        new ReadinessContext(snapshot, ifLost(snapshot), Set.of(), deploymentFacts, acts, List.of());
+        new ReadinessContext(
+            snapshot, ifLost(snapshot), Set.of(), deploymentFacts, acts, List.of());
     Set<NodeId> uncuttable =
         ReadinessTable.ROWS.stream()
             .filter(row -> Readiness.preventsDetach(row.id()))
@@ -96,7 +98,9 @@ record ReadinessContext(
 
   /** Returns how many standbys that server's commits would wait for. */
   static int waitsFor(ServerInspection server) {
-    return SynchronousCommitFindings.waits(server) ? SynchronousCommitFindings.awaited(server).needed() : 0;
+    return SynchronousCommitFindings.waits(server)
+        ? SynchronousCommitFindings.awaited(server).needed()
+        : 0;
   }
 
   boolean synchronous() {

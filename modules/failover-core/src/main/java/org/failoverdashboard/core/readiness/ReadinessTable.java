@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 
 /**
  * Runs all readiness checks for a cluster. docs/readiness.md is generated from them. A check that
@@ -51,7 +51,10 @@ public final class ReadinessTable {
    * @param askedAt wall-clock time of the inspection
    */
   public static Readiness of(
-      DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver acts, Instant askedAt) {
+      DecisionSnapshot snapshot,
+      DeploymentFacts deploymentFacts,
+      OwnershipResolver acts,
+      Instant askedAt) {
     ReadinessContext facts = ReadinessContext.of(snapshot, deploymentFacts, acts);
     for (ReadinessCheck row : ROWS) {
       if (!facts.acts().isMonitorOnly() || ofWatched(row)) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.domain.StandbyNameResolver;
-import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
@@ -43,7 +43,8 @@ final class RejoinChecks {
                   + " would not block",
               facts ->
                   StandbyFindings.missingSlots(
-                      facts, reader -> !facts.synchronous() || !StandbyFindings.requiresSlot(reader)),
+                      facts,
+                      reader -> !facts.synchronous() || !StandbyFindings.requiresSlot(reader)),
               "{node} lacks the replication slot {name}: after its promotion, the"
                   + " standby using that slot would stream without a slot or not at all.",
               "Allow the Failover Dashboard role to create slots, and raise"

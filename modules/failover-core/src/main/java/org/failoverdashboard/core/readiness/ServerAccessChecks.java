@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
 /**
  * Checks that a standby exists and that Failover Dashboard can connect to and reconfigure each

@@ -6,9 +6,9 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
 
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /** Checks for conditions that block a switchover but not a failover. */
@@ -41,8 +41,8 @@ final class SwitchoverChecks {
                   + " is not a superuser",
               facts ->
                   facts.primary().stream()
-                      .filter(
-                          server -> server.missing(PrivilegeQueries.SUPERUSERS).findAny().isPresent())
+                      .filter(server ->
+                          server.missing(PrivilegeQueries.SUPERUSERS).findAny().isPresent())
                       .flatMap(server ->
                           server
                               .all(Kind.SUPERUSER_SESSION)

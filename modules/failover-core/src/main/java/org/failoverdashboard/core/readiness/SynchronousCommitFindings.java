@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
@@ -111,7 +111,8 @@ final class SynchronousCommitFindings {
   }
 
   /** Empty where commits go on as soon as the old primary is a standby. */
-  private static String afterRejoinClause(ReadinessContext facts, SynchronousSetting setting, long left) {
+  private static String afterRejoinClause(
+      ReadinessContext facts, SynchronousSetting setting, long left) {
     long then = left + (countsOnceBack(setting, standbys(facts)) ? 1 : 0);
     return then < setting.needed()
         ? "; even after the former primary rejoins only %d would count, so writes would stay blocked"
@@ -182,7 +183,8 @@ final class SynchronousCommitFindings {
    * Counts the nodes, including the former primary, that could confirm commits of the promoted
    * standby.
    */
-  private static long confirmingAfter(ReadinessContext facts, ServerInspection primary, ServerInspection promoted) {
+  private static long confirmingAfter(
+      ReadinessContext facts, ServerInspection primary, ServerInspection promoted) {
     List<String> others = new ArrayList<>(streaming(primary));
     promoted.all(Kind.RECEIVER).map(Fact::name).forEach(others::remove);
     boolean back = countsOnceBack(awaited(promoted), standbys(facts));
@@ -221,7 +223,8 @@ final class SynchronousCommitFindings {
 
   static String protection(ReadinessContext facts, ServerInspection primary) {
     return "ALTER SYSTEM SET synchronous_standby_names = '%s';\nALTER SYSTEM SET synchronous_commit = %s"
-        .formatted(quorumOfAllNodes(facts, ReadinessContext.waitsFor(primary)), primary.setting(COMMIT));
+        .formatted(
+            quorumOfAllNodes(facts, ReadinessContext.waitsFor(primary)), primary.setting(COMMIT));
   }
 
   static String waitingAgain(String owner) {

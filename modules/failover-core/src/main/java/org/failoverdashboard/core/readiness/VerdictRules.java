@@ -3,12 +3,12 @@ package org.failoverdashboard.core.readiness;
 import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -58,7 +58,8 @@ public final class VerdictRules {
     if (refused) {
       return new FailoverVerdict(
           FailoverState.NOT_READY,
-          "Automatic failover would be refused: " + RuleTable.afterTimedGuards(crashed, predicted).reason());
+          "Automatic failover would be refused: "
+              + RuleTable.afterTimedGuards(crashed, predicted).reason());
     }
     return new FailoverVerdict(
         FailoverState.READY,
@@ -96,7 +97,8 @@ public final class VerdictRules {
                   new FailoverVerdict(FailoverState.WAITING, decision.reason(), delay.toMillis()))
               .orElseGet(() ->
                   new FailoverVerdict(
-                      FailoverState.ACTION_REQUIRED, RuleTable.afterTimedGuards(now, decision).reason()));
+                      FailoverState.ACTION_REQUIRED,
+                      RuleTable.afterTimedGuards(now, decision).reason()));
       case ASK_WITNESSES -> suspected(now, decision);
       case WATCH, NOTHING ->
           new FailoverVerdict(withoutAction(now.diagnosis().kind()), decision.reason());

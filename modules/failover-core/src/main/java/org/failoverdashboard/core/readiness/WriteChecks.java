@@ -3,8 +3,8 @@ package org.failoverdashboard.core.readiness;
 import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
 
 import java.util.List;
-import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
 /** Checks for conditions that block writes, now or after a promotion. */
 final class WriteChecks {

@@ -3,9 +3,9 @@ package org.failoverdashboard.core.supervise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.FailoverGuard;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -34,7 +34,8 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
 
-  ClusterFailoverAdvisor(ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
+  ClusterFailoverAdvisor(
+      ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
     this.cluster = cluster;
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
@@ -43,7 +44,8 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   @Override
   public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
     return supervisorContext.watches().cluster(cluster).stream()
-        .flatMap(seen -> FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(seen)).stream())
+        .flatMap(seen ->
+            FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(seen)).stream())
         .filter(veto -> !preFailoverTopology.isOverridden(veto.guard()))
         .findFirst();
   }
@@ -77,7 +79,9 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
 
   @Override
   public void onStreaming(Node standby, Node promoted) {
-    supervisorContext.watches().recordStreaming(cluster, standby.id(), promoted.replicationAddress());
+    supervisorContext
+        .watches()
+        .recordStreaming(cluster, standby.id(), promoted.replicationAddress());
   }
 
   private Verdict verdict(Node promoted) throws InterruptedException {
@@ -94,7 +98,9 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
     supervisorContext.watches().probeNow(cluster, witnesses, PROBE_TIMEOUT);
     ClusterObserved seen =
         PromotedNodeDiagnoser.diagnose(
-            supervisorContext.watches(), supervisorContext.watches().cluster(cluster).orElse(now), promoted.id());
+            supervisorContext.watches(),
+            supervisorContext.watches().cluster(cluster).orElse(now),
+            promoted.id());
     return switch (seen.diagnosis().kind()) {
       case HEALTHY,
           DEGRADED,
@@ -112,7 +118,8 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
 
   /** Returns whether as many instances confirm the failure as the policy requires. */
   boolean hasRequiredVotes(ClusterObserved seen) {
-    long agreeing = snapshotFactory.votes(seen).stream().filter(InstanceVote::confirmsFailure).count();
+    long agreeing =
+        snapshotFactory.votes(seen).stream().filter(InstanceVote::confirmsFailure).count();
     return agreeing >= snapshotFactory.observersRequired(seen);
   }
 }

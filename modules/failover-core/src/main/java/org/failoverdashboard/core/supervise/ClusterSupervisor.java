@@ -5,9 +5,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.AdoptionRules;
 import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.ReadinessRules;
@@ -106,18 +106,30 @@ public final class ClusterSupervisor {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.state = new SupervisedCluster(cluster, supervisorContext, snapshotFactory);
-    ClusterFailoverAdvisor counsel = new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
+    ClusterFailoverAdvisor counsel =
+        new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
     this.failoverResumer = new FailoverResumer(supervisorContext, state, counsel);
     this.primaryReconciler = new PrimaryReconciler(supervisorContext, snapshotFactory, state);
     this.standbyRepointer = new StandbyRepointer(supervisorContext, snapshotFactory);
-    this.operationRunner = new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
-    this.patroni = new PatroniOperationRunner(supervisorContext, snapshotFactory, state, primaryReconciler, operationRunner);
+    this.operationRunner =
+        new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
+    this.patroni =
+        new PatroniOperationRunner(
+            supervisorContext, snapshotFactory, state, primaryReconciler, operationRunner);
     this.reattaching = new RetryTimer(supervisorContext.time());
     this.witnesses = new WitnessPoller(supervisorContext, snapshotFactory);
-    this.failovers = new FailoverStarter(cluster, supervisorContext, state, preflightChecks, primaryReconciler);
+    this.failovers =
+        new FailoverStarter(cluster, supervisorContext, state, preflightChecks, primaryReconciler);
     this.operations =
         new OperationDispatcher(
-            supervisorContext, snapshotFactory, preflightChecks, operationRunner, patroni, primaryReconciler, failovers, witnesses);
+            supervisorContext,
+            snapshotFactory,
+            preflightChecks,
+            operationRunner,
+            patroni,
+            primaryReconciler,
+            failovers,
+            witnesses);
     this.calmUntilNanos = supervisorContext.time().nanoTime();
   }
 
@@ -204,7 +216,8 @@ public final class ClusterSupervisor {
       switch (evaluate()) {
         case AT_ONCE -> wake();
         case WHEN_WOKEN -> {}
-        case WHEN_OBSERVED -> calmUntilNanos = supervisorContext.time().nanoTime() + HEALTHY_INTERVAL.toNanos();
+        case WHEN_OBSERVED ->
+            calmUntilNanos = supervisorContext.time().nanoTime() + HEALTHY_INTERVAL.toNanos();
       }
     } catch (RuntimeException unexpected) {
       failed();
@@ -229,7 +242,9 @@ public final class ClusterSupervisor {
     state.inherit();
     snapshotFactory.voteOnPromotion(seen);
     PendingOperation naming = operationRunner.pendingAdoption().orElse(null);
-    supervisorContext.watches().setExternallyManaged(cluster, preflightChecks.cached(cluster).watchedOnly());
+    supervisorContext
+        .watches()
+        .setExternallyManaged(cluster, preflightChecks.cached(cluster).watchedOnly());
     boolean wait = state.retry().tooSoon() && naming == null;
     FailoverClaim begun = wait ? null : failoverResumer.take().orElse(null);
     if (begun != null) {
@@ -241,10 +256,12 @@ public final class ClusterSupervisor {
         return NextEvaluation.AT_ONCE;
       }
       if (naming != null
-          && AdoptionRules.decide(snapshotFactory.snapshot(seen), Objects.requireNonNull(naming.target()))
+          && AdoptionRules.decide(
+                      snapshotFactory.snapshot(seen), Objects.requireNonNull(naming.target()))
                   .outcome()
               == DecisionOutcome.ADOPT
-          && failoverResumer.yieldToAdoption(begun, Objects.requireNonNull(naming.target()), seen)) {
+          && failoverResumer.yieldToAdoption(
+              begun, Objects.requireNonNull(naming.target()), seen)) {
         return NextEvaluation.AT_ONCE;
       }
       return failoverResumer.resume(begun, seen) ? NextEvaluation.WHEN_WOKEN : witnesses.poll(seen);
@@ -329,12 +346,15 @@ public final class ClusterSupervisor {
     };
   }
 
-  private NextEvaluation awaitVetoExpiry(DecisionSnapshot snapshot, Decision decision) throws InterruptedException {
+  private NextEvaluation awaitVetoExpiry(DecisionSnapshot snapshot, Decision decision)
+      throws InterruptedException {
     Duration remaining = RuleTable.failsOverIn(snapshot, decision).orElse(null);
     if (remaining == null || remaining.compareTo(VETO_EXPIRES_SOON) > 0) {
       return NextEvaluation.WHEN_WOKEN;
     }
-    supervisorContext.time().sleep(remaining.compareTo(VETO_RECHECK) < 0 ? remaining : VETO_RECHECK);
+    supervisorContext
+        .time()
+        .sleep(remaining.compareTo(VETO_RECHECK) < 0 ? remaining : VETO_RECHECK);
     return NextEvaluation.AT_ONCE;
   }
 
@@ -367,7 +387,8 @@ public final class ClusterSupervisor {
       FailoverWarmUp.run(electorate.get(), supervisorContext.together(), supervisorContext.time());
       Node target = electorate.get().standbys().stream().findFirst().orElse(null);
       if (target != null) {
-        FailoverWarmUp.run(electorate.get(), target, supervisorContext.together(), supervisorContext.time());
+        FailoverWarmUp.run(
+            electorate.get(), target, supervisorContext.together(), supervisorContext.time());
       }
     }
   }

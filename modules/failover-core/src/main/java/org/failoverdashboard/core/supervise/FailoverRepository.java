@@ -32,7 +32,12 @@ public interface FailoverRepository extends FailoverLog {
    * @param token the lease token at the time of the decision
    * @throws FailoverLogException NOT_LEADING also if the term changed or the cluster was paused
    */
-  FailoverClaim claim(UUID id, UUID incident, PreFailoverTopology preFailoverTopology, Decision decision, long token)
+  FailoverClaim claim(
+      UUID id,
+      UUID incident,
+      PreFailoverTopology preFailoverTopology,
+      Decision decision,
+      long token)
       throws FailoverLogException;
 
   /** Returns the pending, unexpired operations, oldest first. */
@@ -44,7 +49,8 @@ public interface FailoverRepository extends FailoverLog {
    * @throws FailoverLogException NOT_LEADING also if it was already handed over or the cluster was
    *     paused
    */
-  void handToPatroni(PendingOperation ordered, UUID incident, long token) throws FailoverLogException;
+  void handToPatroni(PendingOperation ordered, UUID incident, long token)
+      throws FailoverLogException;
 
   /** Clears the published primary of a cluster that has become a standby cluster. */
   void withdrawPrimary(ClusterId cluster, long token) throws FailoverLogException;
@@ -53,16 +59,18 @@ public interface FailoverRepository extends FailoverLog {
    * Records the intent to execute or repeat a step of a switchover to another cluster.
    *
    * @param ordered the operation with its last recorded step
-   * @throws FailoverLogException NOT_LEADING also if another step was recorded or the operation ended;
-   *     before the first step, also if it expired or either cluster was paused
+   * @throws FailoverLogException NOT_LEADING also if another step was recorded or the operation
+   *     ended; before the first step, also if it expired or either cluster was paused
    */
-  void intend(PendingOperation ordered, ClusterSwitchover.Begun next, long token) throws FailoverLogException;
+  void intend(PendingOperation ordered, ClusterSwitchover.Begun next, long token)
+      throws FailoverLogException;
 
   /**
    * Records the result of an operation that has no failover record: a refusal, an adoption,
    * released commits, or Patroni's result. The outcome NOTHING means abandoned.
    */
-  void recordResult(PendingOperation ordered, Decision decision, long token) throws FailoverLogException;
+  void recordResult(PendingOperation ordered, Decision decision, long token)
+      throws FailoverLogException;
 
   /**
    * Publishes an existing primary in a new term.
@@ -85,8 +93,8 @@ public interface FailoverRepository extends FailoverLog {
    * Records the intent to fence a former primary that has returned.
    *
    * @param cluster the cluster at the time of the decision
-   * @throws FailoverLogException NOT_LEADING also if the term or primary changed, or the cluster was
-   *     paused
+   * @throws FailoverLogException NOT_LEADING also if the term or primary changed, or the cluster
+   *     was paused
    */
   void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException;
 

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
-import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.NodeOperations;
@@ -26,9 +27,8 @@ import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +70,10 @@ final class FailoverResumer {
   /** The failover whose standbys are known to have streamed from its old primary. */
   private @Nullable UUID learnt;
 
-  FailoverResumer(SupervisorContext supervisorContext, SupervisedCluster state, ClusterFailoverAdvisor counsel) {
+  FailoverResumer(
+      SupervisorContext supervisorContext,
+      SupervisedCluster state,
+      ClusterFailoverAdvisor counsel) {
     this.supervisorContext = supervisorContext;
     this.state = state;
     this.counsel = counsel;
@@ -100,7 +103,8 @@ final class FailoverResumer {
       if (cluster.term() > claim.term()) {
         String reason =
             "the cluster is in a later term, and the record that ended this failover was lost";
-        state.execute(claim, open, failover -> failover.abandonWithoutRollback(null, "term-lost", reason));
+        state.execute(
+            claim, open, failover -> failover.abandonWithoutRollback(null, "term-lost", reason));
         return true;
       }
       return resume(claim, progress(claim, cluster), open, seen);
@@ -115,7 +119,8 @@ final class FailoverResumer {
    * Reads the progress. Only this failover can publish a primary in its term, so a published node
    * was promoted, even if that record is lost.
    */
-  private FailoverProgress progress(FailoverClaim claim, Cluster cluster) throws FailoverLogException {
+  private FailoverProgress progress(FailoverClaim claim, Cluster cluster)
+      throws FailoverLogException {
     FailoverProgress recorded = supervisorContext.records().progress(claim);
     NodeId published = cluster.term() == claim.term() ? cluster.primary() : null;
     return published == null || published.equals(claim.electorate().oldPrimary())
@@ -128,7 +133,8 @@ final class FailoverResumer {
    *
    * @return whether ending it was attempted
    */
-  boolean yieldToAdoption(FailoverClaim claim, NodeId named, ClusterObserved seen) throws InterruptedException {
+  boolean yieldToAdoption(FailoverClaim claim, NodeId named, ClusterObserved seen)
+      throws InterruptedException {
     try {
       FailoverProgress progress = supervisorContext.records().progress(claim);
       NodeId chosen = progress.promoting();
@@ -139,7 +145,8 @@ final class FailoverResumer {
       state.takeClaim(claim);
       String reason =
           "a user named another primary, and the standby chosen for promotion is unavailable";
-      state.execute(claim, open, failover -> failover.yieldToExternalPromotion(progress, "adopted", reason));
+      state.execute(
+          claim, open, failover -> failover.yieldToExternalPromotion(progress, "adopted", reason));
       return true;
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("read the progress of a failover", error);
@@ -156,7 +163,8 @@ final class FailoverResumer {
     OpenIncident open = state.resumeIncident(claim);
     state.takeClaim(claim);
     String reason = "another failover manager now controls the servers";
-    state.execute(claim, open, failover -> failover.abandonWithoutRollback(null, "watched-only", reason));
+    state.execute(
+        claim, open, failover -> failover.abandonWithoutRollback(null, "watched-only", reason));
   }
 
   private boolean isGone(ClusterObservations seen, NodeId node) {
@@ -182,7 +190,8 @@ final class FailoverResumer {
     }
   }
 
-  private boolean resume(FailoverClaim claim, FailoverProgress progress, OpenIncident open, ClusterObserved seen)
+  private boolean resume(
+      FailoverClaim claim, FailoverProgress progress, OpenIncident open, ClusterObserved seen)
       throws InterruptedException {
     registerWitnesses(claim, seen.observations());
     boolean looksItself = claim.target() != null && progress.promoting() != null;
@@ -195,14 +204,17 @@ final class FailoverResumer {
           usurper.node().name()
               + " was promoted manually, so writes are not restored on the former primary";
       state.execute(
-          claim, open, failover -> failover.yieldToExternalPromotion(progress, "promoted-by-hand", reason));
+          claim,
+          open,
+          failover -> failover.yieldToExternalPromotion(progress, "promoted-by-hand", reason));
       return true;
     }
     if (claim.target() != null) {
       return resumeSwitchover(claim, progress, open, seen);
     }
     if (progress.promoting() != null) {
-      SupervisedCluster.FailoverAction failoverAction = continuePromotion(claim, progress, seen).orElse(null);
+      SupervisedCluster.FailoverAction failoverAction =
+          continuePromotion(claim, progress, seen).orElse(null);
       if (failoverAction == null) {
         return retryLater(claim);
       }
@@ -223,16 +235,25 @@ final class FailoverResumer {
               failover ->
                   progress.equals(FailoverProgress.NONE)
                       ? failover.begin(
-                          Failover.prefetchUpstreams(claim.electorate(), supervisorContext.servers(), supervisorContext.together()))
+                          Failover.prefetchUpstreams(
+                              claim.electorate(),
+                              supervisorContext.servers(),
+                              supervisorContext.together()))
                       : failover.resume(progress));
       case UNPROVED -> {
         if (progress.upstreams().isEmpty()) {
           // A promotion record may be lost too. The rules for detached standbys allow for that.
           String reason = "the standbys are detached, and the record of that step was lost";
-          state.execute(claim, open, failover -> failover.yieldToExternalPromotion(progress, "proof-lost", reason));
+          state.execute(
+              claim,
+              open,
+              failover -> failover.yieldToExternalPromotion(progress, "proof-lost", reason));
           break;
         }
-        state.execute(claim.withPrimaryMayLive(true), open, failover -> failover.resumeWithoutProof(progress));
+        state.execute(
+            claim.withPrimaryMayLive(true),
+            open,
+            failover -> failover.resumeWithoutProof(progress));
         if (!state.holdsClaim(claim)) {
           // The standbys are reattached, and become witnesses once they have tried to connect.
           state.retry().backOffToMax();
@@ -258,16 +279,20 @@ final class FailoverResumer {
    * @return empty while the evidence is insufficient
    */
   private Optional<SupervisedCluster.FailoverAction> continuePromotion(
-      FailoverClaim claim, FailoverProgress progress, ClusterObserved before) throws InterruptedException {
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved before)
+      throws InterruptedException {
     if (isKeptOut(progress, before.observations())) {
       String reason = "the promotion was stopped, and the chosen standby accepted no writes";
-      return Optional.of(failover -> failover.yieldToExternalPromotion(progress, "held-back", reason));
+      return Optional.of(
+          failover -> failover.yieldToExternalPromotion(progress, "held-back", reason));
     }
     ClusterObserved seen = before;
     NodeObservations old = before.observations().node(claim.electorate().oldPrimary()).orElse(null);
     if (old != null && old.current().filter(FencingStandbyNames::isFenced).isPresent()) {
       // The previous attempt may have unfenced it.
-      supervisorContext.watches().probeNow(before.observations().cluster().id(), List.of(old.node()), PROBE_TIMEOUT);
+      supervisorContext
+          .watches()
+          .probeNow(before.observations().cluster().id(), List.of(old.node()), PROBE_TIMEOUT);
       seen = state.observed().orElse(before);
     }
     if (endWithoutPromotion(claim, progress, seen).isPresent()) {
@@ -307,7 +332,8 @@ final class FailoverResumer {
    * Returns whether the former primary may still serve clients: it has only just become
    * unresponsive, or the node whose promotion was stopped does not respond.
    */
-  private boolean mayStillServe(FailoverClaim claim, FailoverProgress progress, ClusterObservations seen) {
+  private boolean mayStillServe(
+      FailoverClaim claim, FailoverProgress progress, ClusterObservations seen) {
     NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
     ServerState chosen =
         progress
@@ -356,7 +382,8 @@ final class FailoverResumer {
     if (promoted != null) {
       String reason = promoted + " was promoted manually, and " + node.name() + " was not";
       Node cut = follows || fenced ? null : node;
-      return Optional.of(failover -> failover.abandonWithoutRollback(cut, "promoted-by-hand", reason));
+      return Optional.of(
+          failover -> failover.abandonWithoutRollback(cut, "promoted-by-hand", reason));
     }
     NodeObservations old = seen.observations().node(claim.electorate().oldPrimary()).orElse(null);
     if (isBack(claim, progress, seen)) {
@@ -407,7 +434,8 @@ final class FailoverResumer {
     return !orderedForThat
         && seen.observations()
             .node(claim.electorate().oldPrimary())
-            .filter(node -> node.acceptsWrites() || (SuccessorDetector.rejectsProbes(node) && !isFenced(node)))
+            .filter(node ->
+                node.acceptsWrites() || (SuccessorDetector.rejectsProbes(node) && !isFenced(node)))
             .isPresent()
         && primaryStatus(claim, progress, seen) == PrimaryEvidence.ALIVE;
   }
@@ -426,12 +454,15 @@ final class FailoverResumer {
    * Finds a manually promoted node. After a promotion intent, it counts only if the chosen node is
    * down and the manual promotion followed the primary's failure.
    */
-  private Optional<NodeObservations> manuallyPromoted(FailoverProgress progress, ClusterObservations seen) {
+  private Optional<NodeObservations> manuallyPromoted(
+      FailoverProgress progress, ClusterObservations seen) {
     NodeId chosen = progress.promoting();
     if (chosen == null) {
       return SuccessorDetector.externallyPromoted(seen);
     }
-    return (isGone(seen, chosen) ? SuccessorDetector.allExternallyPromoted(seen) : Stream.<NodeObservations>empty())
+    return (isGone(seen, chosen)
+            ? SuccessorDetector.allExternallyPromoted(seen)
+            : Stream.<NodeObservations>empty())
         .filter(node -> SuccessorDetector.promotedAfterPrimaryLoss(seen, node))
         .filter(node -> !node.node().id().equals(chosen))
         .findFirst();
@@ -460,7 +491,10 @@ final class FailoverResumer {
     if (promoted != null) {
       String reason =
           promoted + " was promoted manually, so writes are not restored on the former primary";
-      state.execute(claim, open, failover -> failover.abandonWithoutRollback(null, "promoted-by-hand", reason));
+      state.execute(
+          claim,
+          open,
+          failover -> failover.abandonWithoutRollback(null, "promoted-by-hand", reason));
       return true;
     }
     if (known.promoting() != null || answers(seen)) {
@@ -475,7 +509,8 @@ final class FailoverResumer {
     }
     if (primaryEvidence == PrimaryEvidence.DEAD || primaryEvidence == PrimaryEvidence.UNPROVED) {
       String reason = "the primary failed during the switchover: " + seen.diagnosis().evidence();
-      state.execute(claim, open, failover -> failover.yieldToExternalPromotion(known, "proof-lost", reason));
+      state.execute(
+          claim, open, failover -> failover.yieldToExternalPromotion(known, "proof-lost", reason));
       return true;
     }
     return retryLater(claim);
@@ -487,7 +522,8 @@ final class FailoverResumer {
    * Only fresh probes count. An unavailable target was not promoted if the primary accepts writes
    * again.
    */
-  private boolean wasUndone(FailoverClaim claim, FailoverProgress progress) throws InterruptedException {
+  private boolean wasUndone(FailoverClaim claim, FailoverProgress progress)
+      throws InterruptedException {
     long now = supervisorContext.time().nanoTime();
     Cluster cluster = claim.electorate().cluster();
     List<Node> both =
@@ -528,16 +564,20 @@ final class FailoverResumer {
     };
   }
 
-  private PrimaryEvidence primaryStatus(FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
-    PrimaryEvidence answering = claim.electorate().isOverridden(NOT_PROVED) ? PrimaryEvidence.DEAD : PrimaryEvidence.ALIVE;
+  private PrimaryEvidence primaryStatus(
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
+    PrimaryEvidence answering =
+        claim.electorate().isOverridden(NOT_PROVED) ? PrimaryEvidence.DEAD : PrimaryEvidence.ALIVE;
     return switch (seen.diagnosis().kind()) {
       case HEALTHY, DEGRADED, COMMITS_STALLED, TWO_PRIMARIES -> PrimaryEvidence.ALIVE;
       case PRIMARY_REJECTING, PRIMARY_UNREACHABLE, NO_PRIMARY, FOLLOWING -> answering;
       case WRITES_STALLED ->
-          policy(seen).onWritesStalled() == FailureResponse.FAIL_OVER && !seen.observations().primaryOutOfSpace()
+          policy(seen).onWritesStalled() == FailureResponse.FAIL_OVER
+                  && !seen.observations().primaryOutOfSpace()
               ? PrimaryEvidence.DEAD
               : answering;
-      case PRIMARY_DEAD -> counsel.hasRequiredVotes(seen) ? PrimaryEvidence.DEAD : unproved(claim, progress, seen);
+      case PRIMARY_DEAD ->
+          counsel.hasRequiredVotes(seen) ? PrimaryEvidence.DEAD : unproved(claim, progress, seen);
       case PRIMARY_SUSPECTED -> unproved(claim, progress, seen);
       case UNKNOWN -> PrimaryEvidence.OPEN;
     };
@@ -547,7 +587,8 @@ final class FailoverResumer {
     return seen.observations().cluster().policy();
   }
 
-  private PrimaryEvidence unproved(FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
+  private PrimaryEvidence unproved(
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
     long now = supervisorContext.time().nanoTime();
     Attempt since = attempt;
     if (since == null || !since.failover().equals(claim.id())) {

@@ -2,15 +2,15 @@ package org.failoverdashboard.core.supervise;
 
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.ReadinessRules;
-import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
@@ -59,14 +59,17 @@ final class FailoverStarter {
     PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElseThrow();
     // Query the standbys while the incident is being recorded.
     ParallelExecutor.Pending<NodeOperations.Upstream> upstreams =
-        Failover.prefetchUpstreams(preFailoverTopology, supervisorContext.servers(), supervisorContext.together());
+        Failover.prefetchUpstreams(
+            preFailoverTopology, supervisorContext.servers(), supervisorContext.together());
     OpenIncident open = state.confirmed(snapshot, decision);
     try {
-      FailoverClaim claim = supervisorContext.records().claim(id, open.id(), preFailoverTopology, decision, token);
+      FailoverClaim claim =
+          supervisorContext.records().claim(id, open.id(), preFailoverTopology, decision, token);
       state.takeClaim(claim);
       FailoverResult end = state.failover(claim, open).begin(upstreams);
       state.ended(open, end);
-      if (end instanceof FailoverResult.Abandoned(String rule, _) && rule.equals(Failover.MANAGED)) {
+      if (end instanceof FailoverResult.Abandoned(String rule, _)
+          && rule.equals(Failover.MANAGED)) {
         preflightChecks.invalidate(cluster);
       }
     } catch (FailoverLogException notClaimed) {

@@ -7,39 +7,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.core.plan.FailoverClaim;
-import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
-import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,11 +65,13 @@ final class FailoverWarmUp {
               new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
     }
     Diagnosis diagnosis = watches.diagnosisOf(lost);
-    new DecisionSnapshot(lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
+    new DecisionSnapshot(
+            lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
         .decide();
     Decision decision = snapshot.ifPrimaryDied().decide();
     new FailoverQueue()
-        .tryAdmit(lost.cluster(), List.of(new ClusterObserved(lost, diagnosis)), snapshot.nowNanos());
+        .tryAdmit(
+            lost.cluster(), List.of(new ClusterObserved(lost, diagnosis)), snapshot.nowNanos());
     OpenIncident unheard = incident(time);
     unheard.suspected(diagnosis);
     unheard.confirmed(decision, diagnosis.evidence());
@@ -82,7 +84,8 @@ final class FailoverWarmUp {
   }
 
   /** Ends as a failover would end whose every step succeeds. */
-  static FailoverResult run(PreFailoverTopology preFailoverTopology, ParallelExecutor parallelExecutor, Time time)
+  static FailoverResult run(
+      PreFailoverTopology preFailoverTopology, ParallelExecutor parallelExecutor, Time time)
       throws InterruptedException {
     NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
     return failover(claim(preFailoverTopology, null), nodeOperations, parallelExecutor, time)
@@ -90,20 +93,30 @@ final class FailoverWarmUp {
   }
 
   /** Rehearses a switchover to that standby. */
-  static FailoverResult run(PreFailoverTopology preFailoverTopology, Node target, ParallelExecutor parallelExecutor, Time time)
+  static FailoverResult run(
+      PreFailoverTopology preFailoverTopology,
+      Node target,
+      ParallelExecutor parallelExecutor,
+      Time time)
       throws InterruptedException {
     FailoverClaim claim = claim(preFailoverTopology, target.id());
     NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
     Failover failover = failover(claim, nodeOperations, parallelExecutor, time);
-    return new Switchover(claim, target, nodeOperations, incident(time).report("", 0), failover, time)
+    return new Switchover(
+            claim, target, nodeOperations, incident(time).report("", 0), failover, time)
         .begin();
   }
 
-  private static FailoverClaim claim(PreFailoverTopology preFailoverTopology, @Nullable NodeId target) {
+  private static FailoverClaim claim(
+      PreFailoverTopology preFailoverTopology, @Nullable NodeId target) {
     return new FailoverClaim(NO_ID, NO_ID, 0, preFailoverTopology, 0, target);
   }
 
-  private static Failover failover(FailoverClaim claim, NodeOperations nodeOperations, ParallelExecutor parallelExecutor, Time time) {
+  private static Failover failover(
+      FailoverClaim claim,
+      NodeOperations nodeOperations,
+      ParallelExecutor parallelExecutor,
+      Time time) {
     return new Failover(
         claim,
         nodeOperations,
@@ -142,7 +155,8 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public void repoint(Node standby, String upstream, Node primary, int after, Duration patience) {}
+    public void repoint(
+        Node standby, String upstream, Node primary, int after, Duration patience) {}
 
     @Override
     public int fence(Node node) {

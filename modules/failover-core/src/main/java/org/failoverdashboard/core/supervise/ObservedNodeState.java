@@ -1,14 +1,14 @@
 package org.failoverdashboard.core.supervise;
 
 import java.util.function.Function;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 
 /** Provides the observed node state that server operations need. */
 public final class ObservedNodeState {
@@ -38,8 +38,8 @@ public final class ObservedNodeState {
     return watches
         .cluster(cluster)
         .map(ClusterObserved::observations)
-        .flatMap(
-            seen -> seen.node(node.id()).map(known -> known.highestPosition().max(seen.confirmedBy(known))))
+        .flatMap(seen ->
+            seen.node(node.id()).map(known -> known.highestPosition().max(seen.confirmedBy(known))))
         .orElse(Lsn.ZERO);
   }
 

@@ -5,9 +5,9 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.AdoptionRules;
+import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.domain.CommitAloneRules;
 import org.failoverdashboard.core.domain.ReadinessRules;
-import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.orders.OperationRunner;
@@ -47,7 +47,8 @@ final class OperationDispatcher {
     this.witnesses = witnesses;
   }
 
-  NextEvaluation execute(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
+  NextEvaluation execute(PendingOperation ordered, ClusterObserved seen)
+      throws InterruptedException {
     if (patroni.handles(ordered)) {
       patroni.execute(ordered, seen);
       return NextEvaluation.AT_ONCE;
@@ -89,7 +90,8 @@ final class OperationDispatcher {
     }
   }
 
-  private void commitAlone(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
+  private void commitAlone(PendingOperation ordered, ClusterObserved seen)
+      throws InterruptedException {
     long token = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
     Decision wanted = CommitAloneRules.decide(snapshot);
@@ -105,9 +107,11 @@ final class OperationDispatcher {
   }
 
   /** An undecided request stays pending, and is retried until it expires. */
-  private NextEvaluation failOver(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
+  private NextEvaluation failOver(PendingOperation ordered, ClusterObserved seen)
+      throws InterruptedException {
     long token = supervisorContext.leadership().token();
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen).withRequest(ordered.toFailoverRequest());
+    DecisionSnapshot snapshot =
+        snapshotFactory.snapshot(seen).withRequest(ordered.toFailoverRequest());
     Decision decision = failovers.permitted(snapshot.decide(), seen);
     switch (decision.outcome()) {
       case FAIL_OVER -> {

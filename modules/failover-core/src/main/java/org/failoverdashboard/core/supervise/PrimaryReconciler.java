@@ -9,24 +9,24 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +48,8 @@ public final class PrimaryReconciler {
   private static final String ANY_STANDBY = "ANY 1 (*)";
 
   /**
-   * A switchover promotes its target within 45 s at worst ({@link StepTimeouts}). After this time, no
-   * instance that can still reach the control database is in the middle of one.
+   * A switchover promotes its target within 45 s at worst ({@link StepTimeouts}). After this time,
+   * no instance that can still reach the control database is in the middle of one.
    */
   private static final Duration ABANDONED = Duration.ofMinutes(1);
 
@@ -78,7 +78,10 @@ public final class PrimaryReconciler {
 
   private @Nullable QuiescedPeriod quiescedPeriod;
 
-  PrimaryReconciler(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, SupervisedCluster state) {
+  PrimaryReconciler(
+      SupervisorContext supervisorContext,
+      SnapshotFactory snapshotFactory,
+      SupervisedCluster state) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.state = state;
@@ -87,7 +90,9 @@ public final class PrimaryReconciler {
 
   /** Publishes the node that accepts writes, and returns whether that succeeded. */
   public boolean adopt(DecisionSnapshot snapshot, Decision decision, long token) {
-    if (!supervisorContext.leadership().leading() || retry.tooSoon() || decision.subject() == null) {
+    if (!supervisorContext.leadership().leading()
+        || retry.tooSoon()
+        || decision.subject() == null) {
       return false;
     }
     return adopt(snapshot, decision, Actor.rule(decision.rule()), token);
@@ -99,7 +104,12 @@ public final class PrimaryReconciler {
    *
    * @param fences false for a monitor-only cluster
    */
-  void adopt(PendingOperation ordered, DecisionSnapshot snapshot, Decision decision, boolean fences, long token)
+  void adopt(
+      PendingOperation ordered,
+      DecisionSnapshot snapshot,
+      Decision decision,
+      boolean fences,
+      long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     NodeId primary = Objects.requireNonNull(decision.subject());
@@ -163,7 +173,8 @@ public final class PrimaryReconciler {
    * Restores writes on a quiesced primary. It probes first, because a rollback may already have
    * done so, and starts a new term, which invalidates steps of earlier terms.
    */
-  void release(DecisionSnapshot snapshot, Decision decision, long token) throws InterruptedException {
+  void release(DecisionSnapshot snapshot, Decision decision, long token)
+      throws InterruptedException {
     if (!supervisorContext.leadership().leading()) {
       releaseUnrecorded(snapshot);
       return;
@@ -173,7 +184,9 @@ public final class PrimaryReconciler {
     }
     ClusterObservations seen = snapshot.observations();
     NodeObservations primary = seen.primary().orElseThrow();
-    supervisorContext.watches().probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
+    supervisorContext
+        .watches()
+        .probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
     OptionalLong term = termOfQuiescing(seen.cluster().id());
     if (term.isEmpty() || !adopt(snapshot, decision, token)) {
       return;
@@ -185,13 +198,16 @@ public final class PrimaryReconciler {
       supervisorContext.errors().failed("restore writes on the primary", error);
       retry.backOff();
     }
-    supervisorContext.watches().probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
+    supervisorContext
+        .watches()
+        .probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
   }
 
   /**
    * Restores writes after both the control database and the switchover's instance were lost. Every
-   * standby must stream first, which proves that none is being promoted ({@link NodeOperations#promote}).
-   * Nothing is recorded: the next leader instance detects the rollback and ends the switchover.
+   * standby must stream first, which proves that none is being promoted ({@link
+   * NodeOperations#promote}). Nothing is recorded: the next leader instance detects the rollback
+   * and ends the switchover.
    */
   private void releaseUnrecorded(DecisionSnapshot snapshot) throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
@@ -273,7 +289,8 @@ public final class PrimaryReconciler {
    *
    * <p>The previous setting is recorded first, because a user must restore it later.
    */
-  void commitAlone(PendingOperation ordered, DecisionSnapshot snapshot, Decision decision, long token)
+  void commitAlone(
+      PendingOperation ordered, DecisionSnapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     Node primary = seen.primary().orElseThrow().node();
@@ -335,7 +352,8 @@ public final class PrimaryReconciler {
   boolean wasRolledBack(ClusterId cluster) {
     OptionalLong term = termOfQuiescing(cluster);
     try {
-      return term.isPresent() && supervisorContext.records().wasRolledBack(cluster, term.getAsLong());
+      return term.isPresent()
+          && supervisorContext.records().wasRolledBack(cluster, term.getAsLong());
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("read the result of a switchover", error);
       return false;
@@ -345,7 +363,8 @@ public final class PrimaryReconciler {
   /** Returns the term of the switchover that quiesced the primary, if any. */
   private OptionalLong termOfQuiescing(ClusterId cluster) {
     return published(cluster).filter(ServerState::readOnly).stream()
-        .flatMapToLong(state -> FencingStandbyNames.termOf(state.synchronousStandbyNames()).stream())
+        .flatMapToLong(
+            state -> FencingStandbyNames.termOf(state.synchronousStandbyNames()).stream())
         .findFirst();
   }
 
@@ -373,7 +392,8 @@ public final class PrimaryReconciler {
       throws InterruptedException {
     try {
       intendFence(cluster, stray, token);
-      NodeOperations.PermanentFenceResult permanentFenceResult = supervisorContext.servers().fencePermanently(stray);
+      NodeOperations.PermanentFenceResult permanentFenceResult =
+          supervisorContext.servers().fencePermanently(stray);
       snapshotFactory.fenced(stray.id());
       retry.reset();
       supervisorContext
@@ -408,7 +428,8 @@ public final class PrimaryReconciler {
   private void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException {
     long before = supervisorContext.time().nanoTime();
     supervisorContext.records().intendFence(cluster, stray, token);
-    if (supervisorContext.time().nanoTime() - before >= supervisorContext.patience().intent().toNanos()) {
+    if (supervisorContext.time().nanoTime() - before
+        >= supervisorContext.patience().intent().toNanos()) {
       throw new FailoverLogException(
           UNAVAILABLE, "the control database responded too slowly to act safely");
     }

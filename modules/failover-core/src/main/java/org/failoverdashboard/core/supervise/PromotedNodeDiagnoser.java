@@ -1,15 +1,15 @@
 package org.failoverdashboard.core.supervise;
 
 import java.util.List;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
 
 /**
  * Diagnoses a promoted node that is not yet published as the primary.
@@ -22,7 +22,8 @@ public final class PromotedNodeDiagnoser {
   private PromotedNodeDiagnoser() {}
 
   /** Returns the observations and diagnosis with this node as the primary. */
-  public static ClusterObserved diagnose(MonitoringService watches, ClusterObserved now, NodeId node) {
+  public static ClusterObserved diagnose(
+      MonitoringService watches, ClusterObserved now, NodeId node) {
     ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
     Diagnosis diagnosis = watches.diagnosisOf(then);
     boolean dead = diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAll(then);

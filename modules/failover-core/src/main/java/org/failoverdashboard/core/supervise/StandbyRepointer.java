@@ -11,6 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.core.domain.RepointCandidate;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -24,9 +27,6 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.ConnectionString;
-import org.failoverdashboard.common.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,8 +119,8 @@ final class StandbyRepointer {
 
   /**
    * Restores the upstream of detached standbys while the primary is down. A standby with an
-   * upstream is never promoted ({@link NodeOperations#promote}), and one that is leaving recovery ignores
-   * it.
+   * upstream is never promoted ({@link NodeOperations#promote}), and one that is leaving recovery
+   * ignores it.
    *
    * @return whether all were reattached
    */
@@ -135,7 +135,9 @@ final class StandbyRepointer {
           throw new NodeOperationException(false, "its previous upstream is unknown");
         }
         HostPort address = primary.node().replicationAddress();
-        supervisorContext.servers().reattach(standby.node(), ConnectionString.pointingTo(upstream, address));
+        supervisorContext
+            .servers()
+            .reattach(standby.node(), ConnectionString.pointingTo(upstream, address));
         attached++;
       } catch (NodeOperationException failed) {
         emitOnce(
@@ -203,7 +205,8 @@ final class StandbyRepointer {
       // A standby that already points to the primary retries on its own. It may be about to
       // connect, and repointing it a second time would not help.
       boolean turned =
-          leadsTo(upstream, primary) && (connecting.add(node.id()) || lastMessages.containsKey(node.id()));
+          leadsTo(upstream, primary)
+              && (connecting.add(node.id()) || lastMessages.containsKey(node.id()));
       if (!turned && isMisled(lost, upstream)) {
         follow(lost, upstream, token);
       }
@@ -246,7 +249,8 @@ final class StandbyRepointer {
   /**
    * Returns whether a standby cascades from a former primary only because it missed the failover.
    */
-  private boolean missedReplacement(RepointCandidate cascade, Node feeder) throws FailoverLogException {
+  private boolean missedReplacement(RepointCandidate cascade, Node feeder)
+      throws FailoverLogException {
     Cluster cluster = cascade.cluster().cluster();
     NodeId node = cascade.node().id();
     if (missed.contains(node)) {
@@ -269,7 +273,9 @@ final class StandbyRepointer {
     try {
       for (NodeObservations other : direct.cluster().others()) {
         if (!other.node().equals(node)
-            && supervisorContext.records().missedReplacement(cluster.id(), other.node().id(), node.id())) {
+            && supervisorContext
+                .records()
+                .missedReplacement(cluster.id(), other.node().id(), node.id())) {
           supervisorContext.records().intendFollow(cluster, node, token);
           break;
         }
@@ -295,7 +301,8 @@ final class StandbyRepointer {
     Node node = lost.node();
     Node primary = lost.primary().node();
     Set<Integer> ambiguous = supervisorContext.records().ambiguousTimelines(cluster.id());
-    boolean spare = lost.isSafeToRebuild(supervisorContext.records().losslessTimelines(cluster.id()));
+    boolean spare =
+        lost.isSafeToRebuild(supervisorContext.records().losslessTimelines(cluster.id()));
     if (lost.hasDiverged(ambiguous) && spare) {
       return; // The standby must be rebuilt on its host: see Rejoiner.
     }
@@ -338,7 +345,8 @@ final class StandbyRepointer {
   private String intend(Cluster cluster, Node node, long token) throws FailoverLogException {
     long before = supervisorContext.time().nanoTime();
     String upstream = supervisorContext.records().intendFollow(cluster, node, token);
-    if (supervisorContext.time().nanoTime() - before >= supervisorContext.patience().intent().toNanos()) {
+    if (supervisorContext.time().nanoTime() - before
+        >= supervisorContext.patience().intent().toNanos()) {
       throw new FailoverLogException(
           UNAVAILABLE, "the control database responded too slowly to act safely");
     }

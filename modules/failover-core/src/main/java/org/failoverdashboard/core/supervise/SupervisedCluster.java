@@ -7,15 +7,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverListener;
 import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.supervise.SupervisorState.Trigger;
@@ -28,7 +29,6 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -80,7 +80,8 @@ public final class SupervisedCluster {
 
   private @Nullable Undoing undoing;
 
-  SupervisedCluster(ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
+  SupervisedCluster(
+      ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
     this.cluster = cluster;
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
@@ -144,7 +145,9 @@ public final class SupervisedCluster {
     OpenIncident open = incident;
     incident = null;
     transition(Trigger.RECOVER);
-    if (open != null && open.recorded() && (supervisorContext.leadership().leading() || open.closesLocally())) {
+    if (open != null
+        && open.recorded()
+        && (supervisorContext.leadership().leading() || open.closesLocally())) {
       String reason =
           snapshot.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
               ? snapshot.diagnosis().evidence()
@@ -281,21 +284,30 @@ public final class SupervisedCluster {
       }
     }
     OpenIncident open =
-        new OpenIncident(id, name(), primary, "", sinceNanos, supervisorContext.observer(), supervisorContext.emitter());
+        new OpenIncident(
+            id,
+            name(),
+            primary,
+            "",
+            sinceNanos,
+            supervisorContext.observer(),
+            supervisorContext.emitter());
     open.markResumed();
     incident = open;
     return open;
   }
 
   /** Opens the incident of a requested switchover. */
-  public OpenIncident openRequestedIncident(PendingOperation ordered, Decision decision, FailoverClaim claim) {
+  public OpenIncident openRequestedIncident(
+      PendingOperation ordered, Decision decision, FailoverClaim claim) {
     return openRequestedIncident(ordered, decision, claim.incident(), claim.electorate().cluster());
   }
 
   /**
    * @param of the cluster as it was decided on
    */
-  public OpenIncident openRequestedIncident(PendingOperation ordered, Decision decision, UUID id, Cluster of) {
+  public OpenIncident openRequestedIncident(
+      PendingOperation ordered, Decision decision, UUID id, Cluster of) {
     String primary = Optional.ofNullable(of.primary()).flatMap(of::node).map(Node::name).orElse("");
     OptionalLong now = OptionalLong.of(supervisorContext.time().nanoTime());
     OpenIncident open = resumed(id, primary, now);
@@ -353,7 +365,9 @@ public final class SupervisedCluster {
       return;
     }
     try {
-      supervisorContext.records().openIncident(new RecordedIncident(open.id(), cluster, open.primary()));
+      supervisorContext
+          .records()
+          .openIncident(new RecordedIncident(open.id(), cluster, open.primary()));
       open.setStored(true);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("store the open incident", error);
@@ -478,7 +492,8 @@ public final class SupervisedCluster {
     return supervisorContext.failover(withExclusions(claim), report, counsel);
   }
 
-  void execute(FailoverClaim claim, OpenIncident open, FailoverAction failoverAction) throws InterruptedException {
+  void execute(FailoverClaim claim, OpenIncident open, FailoverAction failoverAction)
+      throws InterruptedException {
     ended(open, failoverAction.of(failover(claim, open)));
   }
 
@@ -496,7 +511,8 @@ public final class SupervisedCluster {
             .or(() -> of.node(claim.electorate().oldPrimary()))
             .orElseThrow();
     SwitchoverListener report = open.report(of.name(), claim.term());
-    switch (course.of(supervisorContext.switchover(withExclusions(claim), target, report, counsel))) {
+    switch (course.of(
+        supervisorContext.switchover(withExclusions(claim), target, report, counsel))) {
       case FailoverResult.Completed _, FailoverResult.Abandoned _ -> {
         endRecorded();
         // A planned switchover starts no cool-down.
@@ -526,7 +542,9 @@ public final class SupervisedCluster {
    * after the failover was recorded.
    */
   private FailoverClaim withExclusions(FailoverClaim claim) {
-    return claim.withMaintenance(snapshotFactory.beingReplaced(cluster)).withClosedRegions(snapshotFactory.closed());
+    return claim
+        .withMaintenance(snapshotFactory.beingReplaced(cluster))
+        .withClosedRegions(snapshotFactory.closed());
   }
 
   /** Handles a completed, abandoned or suspended failover. */

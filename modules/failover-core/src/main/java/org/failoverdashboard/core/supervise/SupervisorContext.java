@@ -1,21 +1,21 @@
 package org.failoverdashboard.core.supervise;
 
-import org.failoverdashboard.core.plan.FailoverClaim;
-import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverListener;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
-import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.time.Time;
 
 /** The dependencies through which a cluster's supervisor performs all I/O. */
 public record SupervisorContext(
@@ -71,8 +71,13 @@ public record SupervisorContext(
     return new Failover(claim, servers, records, together, report, failoverAdvisor, time, patience);
   }
 
-  Switchover switchover(FailoverClaim claim, Node target, SwitchoverListener report, FailoverAdvisor failoverAdvisor) {
-    return new Switchover(claim, target, servers, report, failover(claim, report, failoverAdvisor), time);
+  Switchover switchover(
+      FailoverClaim claim,
+      Node target,
+      SwitchoverListener report,
+      FailoverAdvisor failoverAdvisor) {
+    return new Switchover(
+        claim, target, servers, report, failover(claim, report, failoverAdvisor), time);
   }
 
   public Actor observer() {

@@ -3,8 +3,8 @@ package org.failoverdashboard.core.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -20,7 +20,8 @@ class ApprovalRuleTest {
   @Test
   void approvalIsRequiredWhenDataIsAtRisk() {
     assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.FAIL_OVER, AT_RISK))).isTrue();
-    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.ASK_WITNESSES, AT_RISK))).isTrue();
+    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.ASK_WITNESSES, AT_RISK)))
+        .isTrue();
   }
 
   @Test
@@ -30,12 +31,14 @@ class ApprovalRuleTest {
 
   @Test
   void approvalIsNotRequiredWithoutLoss() {
-    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.FAIL_OVER, new DataLoss.None()))).isFalse();
+    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.FAIL_OVER, new DataLoss.None())))
+        .isFalse();
   }
 
   @Test
   void approvalIsNotRequiredWhenPolicyDisablesIt() {
-    assertThat(ApprovalRule.needed(Policy.FASTEST, decision(DecisionOutcome.FAIL_OVER, AT_RISK))).isFalse();
+    assertThat(ApprovalRule.needed(Policy.FASTEST, decision(DecisionOutcome.FAIL_OVER, AT_RISK)))
+        .isFalse();
   }
 
   @ParameterizedTest

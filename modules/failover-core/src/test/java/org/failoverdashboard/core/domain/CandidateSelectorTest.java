@@ -3,10 +3,10 @@ package org.failoverdashboard.core.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -102,7 +102,12 @@ class CandidateSelectorTest {
 
   private StandbyPosition heldUp(String name, long position) {
     return new StandbyPosition(
-        cluster.node(name), new Lsn(position), 1, false, StandbyPosition.Extent.WHOLE, "it is slow");
+        cluster.node(name),
+        new Lsn(position),
+        1,
+        false,
+        StandbyPosition.Extent.WHOLE,
+        "it is slow");
   }
 
   @Test
@@ -148,7 +153,8 @@ class CandidateSelectorTest {
   void standbyThatLostWalRemainsEligible() {
     StandbyPosition less = extent(StandbyPosition.Extent.LESS_THAN_BEFORE);
 
-    assertThat(CandidateSelector.of(cluster.electorate(), List.of(less)).getFirst().eligible()).isTrue();
+    assertThat(CandidateSelector.of(cluster.electorate(), List.of(less)).getFirst().eligible())
+        .isTrue();
   }
 
   private StandbyPosition extent(StandbyPosition.Extent extent) {

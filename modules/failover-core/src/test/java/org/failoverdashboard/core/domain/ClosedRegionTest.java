@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the primary is not moved into a region that is being evacuated. */
 class ClosedRegionTest {
   private final DecisionSnapshot healthy = TestCluster.healthy().snapshot();
-  private final DecisionSnapshot closed = healthy.withClosedRegions(Set.of("region-alpha", "region-beta"));
+  private final DecisionSnapshot closed =
+      healthy.withClosedRegions(Set.of("region-alpha", "region-beta"));
 
   @Test
   void switchoverAndFailoverSkipClosedRegions() {
@@ -63,7 +64,8 @@ class ClosedRegionTest {
 
     assertThat(SwitchoverRules.decide(two, null, Readiness.CLEAR).subject())
         .isEqualTo(TestCluster.healthy().node("gamma").id());
-    assertThat(two.ifPrimaryDied().decide().bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(two.ifPrimaryDied().decide().bestCandidate().orElseThrow().node().name())
+        .isEqualTo("beta");
   }
 
   @Test

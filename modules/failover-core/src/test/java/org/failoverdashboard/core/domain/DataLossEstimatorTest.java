@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,13 +104,15 @@ class DataLossEstimatorTest {
     List<StandbyPosition> readings =
         List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 1200, 2));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk()).isTrue();
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk())
+        .isTrue();
   }
 
   @Test
   void extraWalOnIneligibleStandbyIsAtRisk() {
     cluster.neverPromote("gamma");
-    List<StandbyPosition> readings = List.of(cluster.reading("beta", 700), cluster.reading("gamma", 1100));
+    List<StandbyPosition> readings =
+        List.of(cluster.reading("beta", 700), cluster.reading("gamma", 1100));
 
     DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
 
@@ -123,16 +125,19 @@ class DataLossEstimatorTest {
     cluster.synchronous("");
     List<StandbyPosition> readings = List.of(cluster.reading("beta", 750));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes()).isEqualTo(250);
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes())
+        .isEqualTo(250);
   }
 
   /** The ineligible standby has WAL from after the primary's last probe. */
   @Test
   void bytesAtRiskUseMostAdvancedStandby() {
     cluster.synchronous("").neverPromote("gamma");
-    List<StandbyPosition> readings = List.of(cluster.reading("beta", 700), cluster.reading("gamma", 5000));
+    List<StandbyPosition> readings =
+        List.of(cluster.reading("beta", 700), cluster.reading("gamma", 5000));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes()).isEqualTo(4300);
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes())
+        .isEqualTo(4300);
   }
 
   @ParameterizedTest(name = "synchronous_commit {0}: {1}")
@@ -171,10 +176,12 @@ class DataLossEstimatorTest {
   @ParameterizedTest
   @EnumSource(names = "WHOLE", mode = EnumSource.Mode.EXCLUDE)
   void incompletePositionDoesNotCountTowardQuorum(StandbyPosition.Extent extent) {
-    StandbyPosition beta = new StandbyPosition(cluster.node("beta"), new Lsn(900), 1, false, extent, null);
+    StandbyPosition beta =
+        new StandbyPosition(cluster.node("beta"), new Lsn(900), 1, false, extent, null);
     List<StandbyPosition> readings = List.of(beta, cluster.reading("gamma", 1000));
 
-    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings.subList(1, 2)));
+    DataLoss loss =
+        DataLossEstimator.of(cluster.electorate(), readings, best(readings.subList(1, 2)));
 
     assertThat(loss.describe())
         .contains(
@@ -203,7 +210,8 @@ class DataLossEstimatorTest {
     List<StandbyPosition> readings =
         List.of(receiving("beta", 2000, "alpha"), cluster.reading("gamma", 1000));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk()).isFalse();
+    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk())
+        .isFalse();
   }
 
   @Test
@@ -241,7 +249,8 @@ class DataLossEstimatorTest {
     cluster.reports("gamma", "walreceiver").receivers("walreceiver");
     assertThat(lossOfBoth().isAtRisk()).isFalse();
     List<StandbyPosition> one = readings().subList(0, 1);
-    assertThat(DataLossEstimator.of(cluster.electorate(), one, best(one))).isInstanceOf(DataLoss.AtRisk.class);
+    assertThat(DataLossEstimator.of(cluster.electorate(), one, best(one)))
+        .isInstanceOf(DataLoss.AtRisk.class);
 
     cluster.receivers("walreceiver", "walreceiver", "walreceiver");
     assertThat(lossOfBoth()).isInstanceOf(DataLoss.AtRisk.class);
@@ -273,7 +282,13 @@ class DataLossEstimatorTest {
   private PreFailoverTopology neverSeen() {
     PreFailoverTopology seen = cluster.electorate();
     return new PreFailoverTopology(
-        seen.cluster(), seen.oldPrimary(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
+        seen.cluster(),
+        seen.oldPrimary(),
+        new Lsn(1000),
+        1,
+        SynchronousCommitConfig.UNKNOWN,
+        false,
+        null);
   }
 
   private DataLoss lossOfBoth() {
@@ -360,7 +375,8 @@ class DataLossEstimatorTest {
   void zeroLossPolicyRefusesUnknownLoss() {
     DataLoss unknown = new DataLoss.AtRisk(0, "replication is asynchronous");
 
-    assertThat(DataLossEstimator.allowed(unknown, cluster.maxLossBytes(0).cluster().policy())).isFalse();
+    assertThat(DataLossEstimator.allowed(unknown, cluster.maxLossBytes(0).cluster().policy()))
+        .isFalse();
     assertThat(DataLossEstimator.allowed(new DataLoss.None(), cluster.cluster().policy())).isTrue();
   }
 

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.DecisionContext;
-import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionContext;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 
@@ -71,7 +71,9 @@ class ExplainTest {
   void suggestsManualPromotionWhenControlDatabaseIsDown() {
     Decision decision = cluster.controlDatabaseDown().snapshot().ifPrimaryDied().decide();
 
-    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("control-database-down");
+    assertThat(decision.vetoes())
+        .extracting(GuardVeto::guard)
+        .containsExactly("control-database-down");
     assertThat(decision.reason())
         .contains("if you promote a standby yourself, clients are routed to it");
   }
@@ -129,7 +131,8 @@ class ExplainTest {
   void trippedCircuitBreakerVetoesRegionLossFailover() {
     MassFailure massFailure = new MassFailure(3, 9, Duration.ZERO, "across several regions");
 
-    Decision decision = cluster.snapshot().withMassFailure(massFailure).ifRegionLost("region-alpha").decide();
+    Decision decision =
+        cluster.snapshot().withMassFailure(massFailure).ifRegionLost("region-alpha").decide();
 
     assertThat(decision.rule()).isEqualTo("vetoed");
     assertThat(decision.reason()).contains("3 of 9 clusters are failing at once");
@@ -242,7 +245,9 @@ class ExplainTest {
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(SynchronousQuorumCheck.whyWritesWait(both, decision))
         .contains("commits would wait for 2 synchronous standbys and have 1");
-    assertThat(SynchronousQuorumCheck.whyPromotedWaits(both, four.node("gamma").id(), List.of(four.node("delta"))))
+    assertThat(
+            SynchronousQuorumCheck.whyPromotedWaits(
+                both, four.node("gamma").id(), List.of(four.node("delta"))))
         .as("the same, were all others switched off")
         .contains("would wait for 2 synchronous standbys and have 1");
   }

@@ -33,7 +33,8 @@ class FencingStandbyNamesTest {
 
   @Test
   void parsesTerm() {
-    assertThat(FencingStandbyNames.termOf(FencingStandbyNames.encode("ANY 1 (a, b)", 12))).hasValue(12);
+    assertThat(FencingStandbyNames.termOf(FencingStandbyNames.encode("ANY 1 (a, b)", 12)))
+        .hasValue(12);
     assertThat(FencingStandbyNames.termOf(FencingStandbyNames.encode(null, 3))).hasValue(3);
     assertThat(FencingStandbyNames.termOf("ANY 1 (a, b)")).isEmpty();
   }
@@ -56,7 +57,10 @@ class FencingStandbyNamesTest {
 
     assertThat(again).isEqualTo(fenced);
     assertThat(fenced).as("to earlier releases").startsWith("\"failover-dashboard: nobody, term 0");
-    assertThat(FencingStandbyNames.isFencingValue("\"failover-dashboard: nobody, fenced, instead of a\"")).isTrue();
+    assertThat(
+            FencingStandbyNames.isFencingValue(
+                "\"failover-dashboard: nobody, fenced, instead of a\""))
+        .isTrue();
     assertThat(FencingStandbyNames.isFencingValue(fenced)).isTrue();
     assertThat(FencingStandbyNames.termOf(fenced)).isEmpty();
     assertThat(FencingStandbyNames.replaced(fenced)).isEqualTo("ANY 1 (*)");

@@ -8,14 +8,14 @@ import static org.failoverdashboard.core.domain.RuleTableTest.running;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.OperationBlocker;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
@@ -40,7 +40,8 @@ final class GuardsAndOverridesTest {
         Arguments.of(
             "cool-down", TestCluster.dead().circumstances(c -> last(c, Duration.ofMillis(59_999)))),
         Arguments.of("not-enough-observers", TestCluster.dead().observersRequired(2)),
-        Arguments.of("storm-brake", TestCluster.dead().circumstances(GuardsAndOverridesTest::stormy)));
+        Arguments.of(
+            "storm-brake", TestCluster.dead().circumstances(GuardsAndOverridesTest::stormy)));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -58,7 +59,9 @@ final class GuardsAndOverridesTest {
     return Stream.of(
         TestCluster.dead().circumstances(c -> since(c, Duration.ofSeconds(5))),
         TestCluster.dead().circumstances(c -> last(c, Duration.ofSeconds(60))),
-        TestCluster.dead().observersRequired(2).votes(new InstanceVote("there", Kind.PRIMARY_DEAD)));
+        TestCluster.dead()
+            .observersRequired(2)
+            .votes(new InstanceVote("there", Kind.PRIMARY_DEAD)));
   }
 
   @ParameterizedTest
@@ -78,7 +81,8 @@ final class GuardsAndOverridesTest {
         "UNKNOWN"
       })
   void inconclusiveVoteDoesNotConfirmFailure(Kind kind) {
-    TestCluster cluster = TestCluster.dead().observersRequired(2).votes(new InstanceVote("there", kind));
+    TestCluster cluster =
+        TestCluster.dead().observersRequired(2).votes(new InstanceVote("there", kind));
 
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("vetoed");
   }
@@ -108,9 +112,11 @@ final class GuardsAndOverridesTest {
     return Stream.of(
         Arguments.of("cool-down", TestCluster.dead().circumstances(c -> last(c, Duration.ZERO))),
         Arguments.of("warm-up", TestCluster.dead().circumstances(c -> since(c, Duration.ZERO))),
-        Arguments.of("storm-brake", TestCluster.dead().circumstances(GuardsAndOverridesTest::stormy)),
+        Arguments.of(
+            "storm-brake", TestCluster.dead().circumstances(GuardsAndOverridesTest::stormy)),
         Arguments.of("not-enough-observers", TestCluster.dead().observersRequired(2)),
-        Arguments.of("seen-by-others", TestCluster.dead().votes(new InstanceVote("there", Kind.HEALTHY))),
+        Arguments.of(
+            "seen-by-others", TestCluster.dead().votes(new InstanceVote("there", Kind.HEALTHY))),
         Arguments.of("loss-not-allowed", TestCluster.dead().refuses("gamma")),
         Arguments.of("silent-without-quorum", TestCluster.silent("").maxLossBytes(1 << 20)),
         Arguments.of("not-proved", TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
@@ -183,7 +189,8 @@ final class GuardsAndOverridesTest {
     assertThat(decision.obstacles())
         .singleElement()
         .returns("no-room", OperationBlocker::lift)
-        .satisfies(operationBlocker -> assertThat(operationBlocker.reason()).contains("free disk space"));
+        .satisfies(
+            operationBlocker -> assertThat(operationBlocker.reason()).contains("free disk space"));
 
     Decision named = TestCluster.healthy().lacksRoom().ordered("no-room").snapshot().decide();
     assertThat(named.rule()).isEqualTo("ordered");
@@ -254,7 +261,8 @@ final class GuardsAndOverridesTest {
   }
 
   private static DecisionContext stormy(DecisionContext c) {
-    MassFailure massFailure = new MassFailure(3, 9, Duration.ofSeconds(1), "across several regions");
+    MassFailure massFailure =
+        new MassFailure(3, 9, Duration.ofSeconds(1), "across several regions");
     return new DecisionContext(true, true, false, c.sinceStart(), null, massFailure, c.order());
   }
 }

@@ -31,7 +31,8 @@ class MassFailureDetectorTest {
   private static final String WHERE =
       "in eu, and there is no node elsewhere to confirm a region outage";
 
-  private final MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+  private final MassFailureDetector brake =
+      new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
 
   @ParameterizedTest(name = "{0} of {1}: {2}")
   @CsvSource({"2, 2, false", "3, 3, true", "3, 9, true", "3, 10, false", "4, 12, true"})
@@ -135,7 +136,8 @@ class MassFailureDetectorTest {
 
     brake.update(fleet(clusters(4), 9), at(2));
 
-    assertThat(brake.massFailure(at(5))).contains(new MassFailure(4, 9, Duration.ofSeconds(3), WHERE));
+    assertThat(brake.massFailure(at(5)))
+        .contains(new MassFailure(4, 9, Duration.ofSeconds(3), WHERE));
   }
 
   @ParameterizedTest(name = "{0} fail, {1} more supposed of {2}: {3}")
@@ -242,7 +244,8 @@ class MassFailureDetectorTest {
     TestFleet fleet = TestFleet.scattered(10).failing(0, 1, 2);
     assertThat(brake.update(fleet.view(), TestCluster.NOW)).isEmpty();
 
-    MassFailure massFailure = brake.update(fleet.paused(9).view(), TestCluster.NOW + 1).orElseThrow();
+    MassFailure massFailure =
+        brake.update(fleet.paused(9).view(), TestCluster.NOW + 1).orElseThrow();
     assertThat(massFailure.watched()).isEqualTo(9);
 
     assertThat(brake.update(fleet.maintenance(0, 1, 2).view(), later(11))).isEmpty();

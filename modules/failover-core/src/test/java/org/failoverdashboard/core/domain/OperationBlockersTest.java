@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,8 @@ class OperationBlockersTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("acts")
-  void obstacleWithoutOverrideSuggestsAction(String id, SuggestedAction suggestedAction, List<OperationBlocker> found) {
+  void obstacleWithoutOverrideSuggestsAction(
+      String id, SuggestedAction suggestedAction, List<OperationBlocker> found) {
     assertThat(found)
         .singleElement()
         .satisfies(operationBlocker -> {
@@ -98,7 +99,8 @@ class OperationBlockersTest {
                 .singleElement()
                 .satisfies(operationBlocker ->
                     assertThat(operationBlocker.acts())
-                        .containsExactly(SuggestedAction.START_STANDBY, SuggestedAction.COMMIT_ALONE)));
+                        .containsExactly(
+                            SuggestedAction.START_STANDBY, SuggestedAction.COMMIT_ALONE)));
   }
 
   @Test

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +68,12 @@ class PatroniRulesTest {
         switchover("beta", patroni(false, BETA), "use a failover"),
         switchover("alpha", WELL, "alpha is already the Patroni leader"),
         switchover("gamma", AHEAD, "try again once beta is published"),
-        new Case(DecisionOutcome.FAIL_OVER, "gamma", TestCluster.dead(), AHEAD, "once beta is published"),
+        new Case(
+            DecisionOutcome.FAIL_OVER,
+            "gamma",
+            TestCluster.dead(),
+            AHEAD,
+            "once beta is published"),
         switchover(
             "beta",
             patroni(false, ALPHA, member("beta", "replica", "start failed")),
@@ -77,7 +82,8 @@ class PatroniRulesTest {
             "beta",
             patroni(false, ALPHA, BETA, member("gamma", "sync_standby", "streaming")),
             "only to a synchronous standby: gamma"),
-        new Case(DecisionOutcome.SWITCH_OVER, "beta", TestCluster.healthy().paused(), WELL, "paused"),
+        new Case(
+            DecisionOutcome.SWITCH_OVER, "beta", TestCluster.healthy().paused(), WELL, "paused"),
         new Case(DecisionOutcome.FAIL_OVER, "beta", TestCluster.dead(), patroni(false, BETA), null),
         new Case(
             DecisionOutcome.FAIL_OVER,
@@ -112,7 +118,8 @@ class PatroniRulesTest {
     Decision decision =
         PatroniRules.decide(one.cluster().snapshot(), one.wanted(), target, one.patroni());
 
-    assertThat(decision.outcome()).isEqualTo(one.says() == null ? one.wanted() : DecisionOutcome.REFUSE);
+    assertThat(decision.outcome())
+        .isEqualTo(one.says() == null ? one.wanted() : DecisionOutcome.REFUSE);
     assertThat(decision.reason()).contains(one.says() == null ? "Patroni is asked" : one.says());
   }
 
@@ -123,7 +130,10 @@ class PatroniRulesTest {
 
     assertThat(
             PatroniRules.decide(
-                    cluster.snapshot().withClosedRegions(Set.of("eu")), DecisionOutcome.SWITCH_OVER, null, all)
+                    cluster.snapshot().withClosedRegions(Set.of("eu")),
+                    DecisionOutcome.SWITCH_OVER,
+                    null,
+                    all)
                 .subject())
         .isEqualTo(cluster.node("gamma").id());
   }
@@ -138,7 +148,8 @@ class PatroniRulesTest {
     assertThat(PatroniRules.decide(closed, DecisionOutcome.SWITCH_OVER, null, all).subject())
         .isEqualTo(cluster.node("gamma").id());
 
-    DecisionSnapshot nowhere = cluster.snapshot().withClosedRegions(Set.of("region-alpha", "region-gamma"));
+    DecisionSnapshot nowhere =
+        cluster.snapshot().withClosedRegions(Set.of("region-alpha", "region-gamma"));
     assertThat(PatroniRules.decide(nowhere, DecisionOutcome.SWITCH_OVER, null, all))
         .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .extracting(Decision::reason)
@@ -148,9 +159,12 @@ class PatroniRulesTest {
 
   @Test
   void reportsBestCandidatesRefusalWhenPatroniAcceptsNone() {
-    DecisionSnapshot closed = TestCluster.healthy().snapshot().withClosedRegions(Set.of("region-gamma"));
+    DecisionSnapshot closed =
+        TestCluster.healthy().snapshot().withClosedRegions(Set.of("region-gamma"));
 
-    assertThat(PatroniRules.decide(closed, DecisionOutcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
+    assertThat(
+            PatroniRules.decide(
+                closed, DecisionOutcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
         .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .returns("beta cannot be promoted: its Patroni tags exclude it", Decision::reason);
   }
@@ -161,10 +175,13 @@ class PatroniRulesTest {
     NodeId beta = well.node("beta").id();
     DecisionSnapshot dead = TestCluster.dead().snapshot();
 
-    assertThat(PatroniRules.decide(well.snapshot(), DecisionOutcome.SWITCH_OVER, beta, WELL).reason())
+    assertThat(
+            PatroniRules.decide(well.snapshot(), DecisionOutcome.SWITCH_OVER, beta, WELL).reason())
         .isEqualTo(
             "Patroni is asked to switch over from alpha to beta and makes the final decision");
-    assertThat(PatroniRules.decide(dead, DecisionOutcome.FAIL_OVER, beta, patroni(false, BETA)).reason())
+    assertThat(
+            PatroniRules.decide(dead, DecisionOutcome.FAIL_OVER, beta, patroni(false, BETA))
+                .reason())
         .isEqualTo("Patroni is asked to fail over to beta and makes the final decision");
   }
 

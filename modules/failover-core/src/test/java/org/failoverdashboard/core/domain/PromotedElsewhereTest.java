@@ -31,7 +31,8 @@ class PromotedElsewhereTest {
   @ParameterizedTest
   @EnumSource
   void doesNotOverrideConclusiveDecision(DecisionOutcome decided) {
-    Set<DecisionOutcome> undecided = Set.of(DecisionOutcome.REFUSE, DecisionOutcome.ASK_WITNESSES, DecisionOutcome.WATCH);
+    Set<DecisionOutcome> undecided =
+        Set.of(DecisionOutcome.REFUSE, DecisionOutcome.ASK_WITNESSES, DecisionOutcome.WATCH);
 
     assertThat(follow(cluster, decided).isPresent()).isEqualTo(undecided.contains(decided));
   }

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
-import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,7 +84,8 @@ class ReadinessRulesTest {
   void predictionUsesNamedTarget() {
     assertThat(switchOver("gamma", Readiness.CLEAR).bestCandidate().map(PromotionCandidate::node))
         .contains(cluster.node("gamma"));
-    assertThat(switchOver("beta", found(false, Severity.FORBIDS_BOTH, "beta")).bestCandidate()).isEmpty();
+    assertThat(switchOver("beta", found(false, Severity.FORBIDS_BOTH, "beta")).bestCandidate())
+        .isEmpty();
   }
 
   @Test
@@ -108,7 +109,8 @@ class ReadinessRulesTest {
     "upstream-fixed, REFUSE, loss-not-allowed",
     "upstream-unreadable, REFUSE, loss-not-allowed",
   })
-  void blockedButDetachableStandbyCountsForQuorum(String check, DecisionOutcome outcome, String rule) {
+  void blockedButDetachableStandbyCountsForQuorum(
+      String check, DecisionOutcome outcome, String rule) {
     Decision decision =
         ReadinessRules.predict(
             cluster.snapshot().ifPrimaryDied(), found(check, false, Severity.FORBIDS_BOTH, "beta"));

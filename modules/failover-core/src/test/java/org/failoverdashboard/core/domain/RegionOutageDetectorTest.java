@@ -164,7 +164,8 @@ class RegionOutageDetectorTest {
 
   @Test
   void unrelatedFailureDoesNotSetOutageStart() {
-    List<PrimaryFailure> together = new ArrayList<>(Collections.nCopies(9, new PrimaryFailure("eu", LOST)));
+    List<PrimaryFailure> together =
+        new ArrayList<>(Collections.nCopies(9, new PrimaryFailure("eu", LOST)));
     together.add(new PrimaryFailure("us", LOST - 1));
 
     assertThat(world().lost("eu").unasked("ap").view().unexplained(together, TestCluster.NOW))
@@ -191,14 +192,16 @@ class RegionOutageDetectorTest {
 
   @Test
   void failuresUpToTenSecondsEarlierBelongToOutage() {
-    RegionOutageDetector view = new TestFleet().clusters(3, "eu", "us", "ap").lost("eu", "ap").view();
+    RegionOutageDetector view =
+        new TestFleet().clusters(3, "eu", "us", "ap").lost("eu", "ap").view();
     long since = LOST + Duration.ofSeconds(10).toNanos();
 
     assertThat(euLost(view, since, since)).contains(AP_IS_DARK);
     assertThat(euLost(view, since + 1, since + 1)).isEmpty();
   }
 
-  private static Optional<String> euLost(RegionOutageDetector view, long sinceNanos, long nowNanos) {
+  private static Optional<String> euLost(
+      RegionOutageDetector view, long sinceNanos, long nowNanos) {
     return view.unexplained(List.of(new PrimaryFailure("eu", sinceNanos)), nowNanos);
   }
 

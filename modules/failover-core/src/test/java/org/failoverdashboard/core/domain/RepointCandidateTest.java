@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.common.postgres.ConnectionString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -125,7 +125,8 @@ class RepointCandidateTest {
   @MethodSource("upstreams")
   void detectsWrongUpstream(TestCluster cluster, String upstream, boolean misled) {
     long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
-    assertThat(only(cluster).hasWrongUpstream(ConnectionString.parse(upstream), later)).isEqualTo(misled);
+    assertThat(only(cluster).hasWrongUpstream(ConnectionString.parse(upstream), later))
+        .isEqualTo(misled);
   }
 
   /** Gamma streamed from beta, which is lost; alpha leads. */
@@ -165,7 +166,8 @@ class RepointCandidateTest {
             .receivesNothing("gamma", 1000);
     long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
 
-    assertThat(only(fedSince).hasWrongUpstream(ConnectionString.parse("host=standbys"), later)).isFalse();
+    assertThat(only(fedSince).hasWrongUpstream(ConnectionString.parse("host=standbys"), later))
+        .isFalse();
   }
 
   /** But not while commits wait. */
@@ -209,7 +211,8 @@ class RepointCandidateTest {
             .fails("beta", FailureKind.AUTHENTICATION)
             .receivesNothing("gamma", 1000);
 
-    assertThat(only(cluster).hasWrongUpstream(ConnectionString.parse("host=beta"), later)).isFalse();
+    assertThat(only(cluster).hasWrongUpstream(ConnectionString.parse("host=beta"), later))
+        .isFalse();
   }
 
   /** As where all servers are given the same list of hosts. */

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
@@ -26,8 +26,11 @@ final class RuleTableTest {
         Arguments.of("healthy", DecisionOutcome.NOTHING, TestCluster.healthy()),
         Arguments.of("degraded", DecisionOutcome.WATCH, TestCluster.healthy().refuses("gamma")),
         Arguments.of(
-            "failover-running", DecisionOutcome.WATCH, TestCluster.dead().circumstances(c -> running(c))),
-        Arguments.of("stray-primary", DecisionOutcome.FENCE, TestCluster.healthy().writes("beta", 1100, 1)),
+            "failover-running",
+            DecisionOutcome.WATCH,
+            TestCluster.dead().circumstances(c -> running(c))),
+        Arguments.of(
+            "stray-primary", DecisionOutcome.FENCE, TestCluster.healthy().writes("beta", 1100, 1)),
         Arguments.of(
             "competing-primaries",
             DecisionOutcome.REFUSE,
@@ -45,7 +48,9 @@ final class RuleTableTest {
             DecisionOutcome.REFUSE,
             TestCluster.healthy().receivesNothing("alpha", 1000, 2).writes("beta", 1100, 2)),
         Arguments.of(
-            "competing-primaries", DecisionOutcome.REFUSE, TestCluster.healthy().writes("beta", 1100, 2)),
+            "competing-primaries",
+            DecisionOutcome.REFUSE,
+            TestCluster.healthy().writes("beta", 1100, 2)),
         Arguments.of(
             "stray-primary",
             DecisionOutcome.FENCE,
@@ -61,7 +66,8 @@ final class RuleTableTest {
                 .writes("alpha", 1100, 2)
                 .writes("beta", 1100, 1)
                 .maintenance("beta")),
-        Arguments.of("no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().published(null).paused()),
+        Arguments.of(
+            "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().published(null).paused()),
         Arguments.of(
             "promoted-while-paused",
             DecisionOutcome.WATCH,
@@ -100,9 +106,13 @@ final class RuleTableTest {
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of(
-            "promoted-elsewhere", DecisionOutcome.ADOPT, TestCluster.dead().writes("beta", 1100, 2)),
+            "promoted-elsewhere",
+            DecisionOutcome.ADOPT,
+            TestCluster.dead().writes("beta", 1100, 2)),
         Arguments.of(
-            "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().receivesNothing("alpha", 1000)),
+            "no-primary",
+            DecisionOutcome.REFUSE,
+            TestCluster.healthy().receivesNothing("alpha", 1000)),
         Arguments.of(
             "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().readOnly("alpha", 1000, 1)),
         Arguments.of("quiesce-left", DecisionOutcome.RELEASE, quiesced()),
@@ -146,8 +156,10 @@ final class RuleTableTest {
             "primary-suspected",
             DecisionOutcome.ASK_WITNESSES,
             TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
-        Arguments.of("left-cut", DecisionOutcome.ASK_WITNESSES, TestCluster.leftCut().cut("gamma", 1000)),
-        Arguments.of("left-cut-in-part", DecisionOutcome.REFUSE, TestCluster.leftCut().refuses("gamma")),
+        Arguments.of(
+            "left-cut", DecisionOutcome.ASK_WITNESSES, TestCluster.leftCut().cut("gamma", 1000)),
+        Arguments.of(
+            "left-cut-in-part", DecisionOutcome.REFUSE, TestCluster.leftCut().refuses("gamma")),
         Arguments.of(
             "left-cut-in-part",
             DecisionOutcome.REFUSE,
@@ -156,10 +168,13 @@ final class RuleTableTest {
             "primary-suspected",
             DecisionOutcome.ASK_WITNESSES,
             TestCluster.leftCut().cut("gamma", 1000).paused()),
-        Arguments.of("failover-running", DecisionOutcome.WATCH, TestCluster.leftCut().failoverRunning()),
+        Arguments.of(
+            "failover-running", DecisionOutcome.WATCH, TestCluster.leftCut().failoverRunning()),
         Arguments.of("takes-writes", DecisionOutcome.REFUSE, TestCluster.healthy().ordered()),
         Arguments.of(
-            "takes-writes", DecisionOutcome.REFUSE, TestCluster.healthy().refuses("gamma").ordered()),
+            "takes-writes",
+            DecisionOutcome.REFUSE,
+            TestCluster.healthy().refuses("gamma").ordered()),
         Arguments.of(
             "commits-stalled",
             DecisionOutcome.WATCH,
@@ -175,7 +190,9 @@ final class RuleTableTest {
                 .diagnosed(Kind.COMMITS_STALLED)
                 .onWritesStalled(FailureResponse.FAIL_OVER)),
         Arguments.of(
-            "writes-stalled", DecisionOutcome.WATCH, TestCluster.healthy().diagnosed(Kind.WRITES_STALLED)),
+            "writes-stalled",
+            DecisionOutcome.WATCH,
+            TestCluster.healthy().diagnosed(Kind.WRITES_STALLED)),
         Arguments.of(
             "writes-given-up",
             DecisionOutcome.FAIL_OVER,
@@ -191,20 +208,25 @@ final class RuleTableTest {
             DecisionOutcome.REFUSE,
             TestCluster.dead().receivesNothing("gamma", 900, 2)),
         Arguments.of(
-            "silent-without-quorum", DecisionOutcome.REFUSE, TestCluster.silent("").maxLossBytes(1 << 20)),
+            "silent-without-quorum",
+            DecisionOutcome.REFUSE,
+            TestCluster.silent("").maxLossBytes(1 << 20)),
         Arguments.of(
             "silent-without-quorum",
             DecisionOutcome.REFUSE,
             TestCluster.silent("ANY 1 (beta, gamma)", "ROLE app")),
         Arguments.of("ordered", DecisionOutcome.FAIL_OVER, TestCluster.dead().ordered()),
         Arguments.of(
-            "ordered-without-room", DecisionOutcome.FAIL_OVER, TestCluster.healthy().lacksRoom().ordered()),
+            "ordered-without-room",
+            DecisionOutcome.FAIL_OVER,
+            TestCluster.healthy().lacksRoom().ordered()),
         Arguments.of("vetoed", DecisionOutcome.REFUSE, TestCluster.dead().paused()),
         Arguments.of(
             "no-candidate",
             DecisionOutcome.REFUSE,
             TestCluster.dead().neverPromote("beta").neverPromote("gamma")),
-        Arguments.of("loss-not-allowed", DecisionOutcome.REFUSE, TestCluster.dead().refuses("gamma")),
+        Arguments.of(
+            "loss-not-allowed", DecisionOutcome.REFUSE, TestCluster.dead().refuses("gamma")),
         Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, TestCluster.dead()),
         Arguments.of("unknown", DecisionOutcome.WATCH, new TestCluster()));
   }
@@ -376,7 +398,9 @@ final class RuleTableTest {
     Decision decision = cluster.diagnosed(Kind.PRIMARY_DEAD).snapshot().decide();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("primary-never-seen");
+    assertThat(decision.vetoes())
+        .extracting(GuardVeto::guard)
+        .containsExactly("primary-never-seen");
   }
 
   @Test

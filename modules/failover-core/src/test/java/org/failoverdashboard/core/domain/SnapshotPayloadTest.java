@@ -8,14 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 

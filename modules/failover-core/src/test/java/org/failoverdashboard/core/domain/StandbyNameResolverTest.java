@@ -31,7 +31,8 @@ class StandbyNameResolverTest {
             .streams("billing-2", 1000);
     ClusterObservations seen = cluster.observations();
 
-    assertThat(StandbyNameResolver.of(seen.node(cluster.node("billing-1").id()).orElseThrow(), seen))
+    assertThat(
+            StandbyNameResolver.of(seen.node(cluster.node("billing-1").id()).orElseThrow(), seen))
         .isEqualTo("pg1");
   }
 

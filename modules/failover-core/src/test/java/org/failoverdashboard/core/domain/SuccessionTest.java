@@ -177,7 +177,8 @@ class SuccessionTest {
         .as("one follows alpha")
         .isEmpty();
     assertThat(
-            SuccessorDetector.possibleSuccessor(cluster.restarted("gamma").streams("gamma", 1100).observations()))
+            SuccessorDetector.possibleSuccessor(
+                cluster.restarted("gamma").streams("gamma", 1100).observations()))
         .as("one returned with alpha, and follows it")
         .isPresent();
   }
@@ -232,7 +233,8 @@ class SuccessionTest {
     TestCluster cluster = new TestCluster().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
     ClusterObservations seen = again(cluster.observations(), cluster, "alpha");
 
-    assertThat(SuccessorDetector.externallyPromoted(seen).map(node -> node.node().name())).contains("beta");
+    assertThat(SuccessorDetector.externallyPromoted(seen).map(node -> node.node().name()))
+        .contains("beta");
   }
 
   /** What is seen after one more look at that node, which finds what the last one did. */
@@ -248,7 +250,8 @@ class SuccessionTest {
   @Test
   void keepsSuccessorWhenFormerPrimaryReturns() {
     ClusterObservations gone = TestCluster.dead().writes("beta", 1100, 2).observations();
-    ClusterObservations kept = SuccessorDetector.withSuccessor(gone, Kind.PRIMARY_DEAD, TestCluster.NOW);
+    ClusterObservations kept =
+        SuccessorDetector.withSuccessor(gone, Kind.PRIMARY_DEAD, TestCluster.NOW);
     ClusterObservations back =
         TestCluster.dead()
             .writes("beta", 1100, 2)
@@ -273,7 +276,8 @@ class SuccessionTest {
             ClusterDiagnoser.diagnose(old.withSuccessor(cluster.node("beta").id()), TestCluster.NOW)
                 .evidence())
         .contains("beta has replaced alpha", "adopting alpha");
-    assertThat(name(later.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("nobody");
+    assertThat(name(later.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY))
+        .isEqualTo("nobody");
   }
 
   @Test
@@ -284,7 +288,9 @@ class SuccessionTest {
             .refusesFor("beta", Duration.ofMinutes(1))
             .writes("gamma", 1200, 3);
 
-    assertThat(name(cluster.observations().withSuccessor(cluster.node("beta").id()), Kind.PRIMARY_DEAD))
+    assertThat(
+            name(
+                cluster.observations().withSuccessor(cluster.node("beta").id()), Kind.PRIMARY_DEAD))
         .isEqualTo("gamma");
   }
 
@@ -294,7 +300,8 @@ class SuccessionTest {
     ClusterObservations seen = cluster.observations().withSuccessor(cluster.node("beta").id());
 
     assertThat(name(seen, Kind.HEALTHY)).isEqualTo("nobody");
-    assertThat(seen.with(cluster.cluster().withTerm(8, cluster.node("alpha").id())).successor()).isNull();
+    assertThat(seen.with(cluster.cluster().withTerm(8, cluster.node("alpha").id())).successor())
+        .isNull();
   }
 
   private static String successor(TestCluster cluster) {
@@ -331,7 +338,8 @@ class SuccessionTest {
         .isEqualTo("nobody");
     ClusterObservations middleAhead = brokenCascade(1050, 1000).observations();
     assertThat(name(middleAhead, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(SuccessorDetector.whyNoSuccessor(middleAhead)).contains("lacks WAL that another standby");
+    assertThat(SuccessorDetector.whyNoSuccessor(middleAhead))
+        .contains("lacks WAL that another standby");
   }
 
   @Test

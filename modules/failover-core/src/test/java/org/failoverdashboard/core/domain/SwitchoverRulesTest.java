@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,8 +172,10 @@ class SwitchoverRulesTest {
 
   @Test
   void targetMayLagAtMostOneSegment() {
-    TestCluster just = TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MAX_LAG_BYTES);
-    TestCluster more = TestCluster.healthy().writes("alpha", 1001 + SwitchoverTargets.MAX_LAG_BYTES);
+    TestCluster just =
+        TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MAX_LAG_BYTES);
+    TestCluster more =
+        TestCluster.healthy().writes("alpha", 1001 + SwitchoverTargets.MAX_LAG_BYTES);
 
     assertThat(switchOver(just, "beta").outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(switchOver(more, "beta").reason()).contains("is 16.0 MB behind");

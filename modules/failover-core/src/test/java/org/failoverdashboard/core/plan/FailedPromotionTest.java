@@ -76,7 +76,8 @@ final class FailedPromotionTest extends DeadPrimary {
   void rejectsFollowerOfUnrelatedTimeline() throws InterruptedException {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(3));
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.promotions).containsExactly("beta");
   }
 
@@ -212,7 +213,8 @@ final class FailedPromotionTest extends DeadPrimary {
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(
-            new FailoverResult.Suspended("it is held up; alpha has returned and remains the primary"));
+            new FailoverResult.Suspended(
+                "it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.log).containsSubsequence("fence alpha", "fence beta", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -302,7 +304,8 @@ final class FailedPromotionTest extends DeadPrimary {
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(
-            new FailoverResult.Suspended("it is held up; alpha has returned and remains the primary"));
+            new FailoverResult.Suspended(
+                "it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.server("alpha").fenced).isFalse();
   }
@@ -312,7 +315,8 @@ final class FailedPromotionTest extends DeadPrimary {
   void stopsFencingAttemptsBeforeUnfencing() throws InterruptedException {
     alphaReturnsWhileBetaIsHeldUp();
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log).containsSubsequence("cancelled [alpha]", "lift alpha");
     assertThat(world.told).endsWith("FENCE [beta]", "LIFT [alpha]");

@@ -36,7 +36,8 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").down = false;
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -52,7 +53,8 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.synchronous("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -65,7 +67,8 @@ final class FailoverFenceTest extends DeadPrimary {
   void fencesPrimaryThatReturnsDuringRepointing() throws InterruptedException {
     world.onCall("record PUBLISH beta", () -> world.server("alpha").down = false);
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
   }
@@ -79,7 +82,8 @@ final class FailoverFenceTest extends DeadPrimary {
         new FailoverClaim(
             new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
 
-    Failover failover = new Failover(switchover, world, world, world, world, world, time, STEP_TIMEOUTS);
+    Failover failover =
+        new Failover(switchover, world, world, world, world, world, time, STEP_TIMEOUTS);
     assertThat(failover.resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
@@ -140,7 +144,8 @@ final class FailoverFenceTest extends DeadPrimary {
   void reportsStoppedPrimaryAsFenced() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("fenced: alpha refuses connections")
@@ -152,7 +157,8 @@ final class FailoverFenceTest extends DeadPrimary {
   void quorumDoesNotFenceAsynchronousRoles() throws InterruptedException {
     cluster.exempt("ROLE app").maintenance("alpha");
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: these do not wait for a standby: ROLE app")
@@ -164,7 +170,8 @@ final class FailoverFenceTest extends DeadPrimary {
   void quorumFencesRemoteWriteCommits() throws InterruptedException {
     cluster.exempt("ROLE batch (remote_write)").maintenance("alpha");
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).noneMatch(said -> said.startsWith("not fenced"));
   }
@@ -174,7 +181,8 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.exempt("ROLE batch (remote_write)").synchronous("").maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).anyMatch(said -> said.startsWith("fenced: alpha was made read-only"));
   }
@@ -186,7 +194,8 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.exempt("ROLE app").synchronous(synchronous).maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -198,7 +207,8 @@ final class FailoverFenceTest extends DeadPrimary {
   void reportsNoFenceWithoutEvidence() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1).maintenance("alpha");
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: replication is asynchronous")

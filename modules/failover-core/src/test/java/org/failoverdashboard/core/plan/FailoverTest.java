@@ -3,8 +3,8 @@ package org.failoverdashboard.core.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,7 +66,8 @@ final class FailoverTest extends DeadPrimary {
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
+            FailoverResult.Abandoned.class,
+            it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
     assertThat(world.state).isEqualTo("ABANDONED");
@@ -91,7 +92,8 @@ final class FailoverTest extends DeadPrimary {
   void skipsNodeInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
   }
@@ -105,10 +107,12 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").database = ofThisDatabase ? "db" : "another";
     cluster.maxLossBytes(1);
 
-    FailoverResult end = failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
+    FailoverResult end =
+        failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
 
     assertThat(end)
-        .isInstanceOf(ofThisDatabase ? FailoverResult.Abandoned.class : FailoverResult.Completed.class);
+        .isInstanceOf(
+            ofThisDatabase ? FailoverResult.Abandoned.class : FailoverResult.Completed.class);
     if (ofThisDatabase) {
       assertThat(world.log).containsExactly("record ABANDONED");
     }
@@ -119,7 +123,8 @@ final class FailoverTest extends DeadPrimary {
   void readsUpstreamsOnceExceptInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    FailoverResult end = failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
+    FailoverResult end =
+        failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
 
     assertThat(end).isInstanceOf(FailoverResult.Completed.class);
     assertThat(world.asked).containsExactly("beta");
@@ -195,7 +200,8 @@ final class FailoverTest extends DeadPrimary {
     world.lastUpstream = last;
     world.server("gamma").down = true;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Abandoned.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.server("beta").upstream).isEqualTo(given);
   }
@@ -222,9 +228,11 @@ final class FailoverTest extends DeadPrimary {
   @Test
   void firstWriteDoesNotWaitForDelayedStandby() throws InterruptedException {
     world.server("gamma").heldUpBy =
-        ReplayProgress.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h").heldUpBy();
+        ReplayProgress.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h")
+            .heldUpBy();
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "awaiting beta", "published beta", "prove beta");
@@ -247,7 +255,8 @@ final class FailoverTest extends DeadPrimary {
   void localWriteDoesNotCountAsAcknowledged() throws InterruptedException {
     world.acknowledged = NodeOperations.WriteDurability.LOCAL;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta", "prove beta locally", "awaiting beta")
@@ -260,7 +269,8 @@ final class FailoverTest extends DeadPrimary {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.local = NodeOperations.WriteDurability.ACKNOWLEDGED;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "writable beta", "streaming again")
@@ -272,7 +282,8 @@ final class FailoverTest extends DeadPrimary {
     world.standbysAcknowledge = false;
     world.onCall("record PUBLISH beta", () -> world.standbysAcknowledge = true);
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(

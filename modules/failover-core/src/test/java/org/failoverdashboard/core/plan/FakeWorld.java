@@ -12,16 +12,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It checks by itself, at every effect, that the effect's intent is recorded.
  */
-class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, FailoverListener, FailoverAdvisor {
+class FakeWorld
+    implements NodeOperations, FailoverLog, ParallelExecutor, FailoverListener, FailoverAdvisor {
   /** The leader's process ends here. */
   static final class LeaderDied extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -180,7 +181,8 @@ class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, Failov
   Duration waitedToSettle = Duration.ZERO;
 
   @Override
-  public StandbyPosition pauseReplication(Node standby, Duration timeout) throws NodeOperationException {
+  public StandbyPosition pauseReplication(Node standby, Duration timeout)
+      throws NodeOperationException {
     call("pause " + standby.name());
     requireIntent(FailoverStep.CUT, standby);
     Server server = up(standby);
@@ -215,7 +217,8 @@ class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, Failov
   }
 
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) throws NodeOperationException {
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+      throws NodeOperationException {
     call("prove " + primary.name() + (standbys ? "" : " locally"));
     requireIntent(FailoverStep.PROVE, primary);
     up(primary);
@@ -276,7 +279,8 @@ class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, Failov
   }
 
   @Override
-  public void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException {
+  public void setSynchronousStandbys(Node primary, String before, String names)
+      throws NodeOperationException {
     throw new AssertionError("no failover changes for whom a primary waits");
   }
 
@@ -290,15 +294,18 @@ class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, Failov
   private void recorded(String what) throws FailoverLogException {
     call("record " + what);
     if (databaseDown) {
-      throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
+      throw new FailoverLogException(
+          FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
     }
     if (!leading || !state.equals("RUNNING")) {
-      throw new FailoverLogException(FailoverLogException.Kind.NOT_LEADING, "another observer leads");
+      throw new FailoverLogException(
+          FailoverLogException.Kind.NOT_LEADING, "another observer leads");
     }
   }
 
   @Override
-  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException {
     recorded(new TreeMap<>(steps).keySet().toString());
     steps.forEach((step, nodes) -> nodes.forEach(node -> intents.add(step + " " + node.name())));
     if (steps.containsKey(FailoverStep.PROMOTE)) {
@@ -307,7 +314,8 @@ class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, Failov
   }
 
   @Override
-  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException {
+  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
+      throws FailoverLogException {
     recorded("CUT");
     upstreams.forEach((node, upstream) -> {
       intents.add("CUT " + node.name());
@@ -326,7 +334,8 @@ class FakeWorld implements NodeOperations, FailoverLog, ParallelExecutor, Failov
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException {
+  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+      throws FailoverLogException {
     recorded("PUBLISH " + primary.name());
     published = primary.name();
     publishedWhole = nothingLost;

@@ -68,10 +68,13 @@ class FormerPrimaryFencerTest {
   }
 
   private FormerPrimaryFencer old(ParallelExecutor parallelExecutor) {
-    FailoverClaim claim = new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1);
-    StepAuthorizer stepAuthorizer = new StepAuthorizer(claim, world, world, time, StepTimeouts.DEFAULT.intent());
+    FailoverClaim claim =
+        new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1);
+    StepAuthorizer stepAuthorizer =
+        new StepAuthorizer(claim, world, world, time, StepTimeouts.DEFAULT.intent());
     world.intents.add(FailoverStep.FENCE + " alpha");
-    return new FormerPrimaryFencer(cluster.electorate(), world, parallelExecutor, stepAuthorizer, time);
+    return new FormerPrimaryFencer(
+        cluster.electorate(), world, parallelExecutor, stepAuthorizer, time);
   }
 
   /** What is begun is done only when somebody waits for it or stops it. */

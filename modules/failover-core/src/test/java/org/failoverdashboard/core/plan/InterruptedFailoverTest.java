@@ -12,7 +12,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void renewsIntentsOlderThanOneSecond() throws InterruptedException {
     world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent());
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).containsSubsequence("record [PROMOTE]", "promote beta");
   }
@@ -23,7 +24,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("alpha").down = false;
     world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent().minusNanos(1));
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log).doesNotContain("record [PROMOTE]");
   }
@@ -32,7 +34,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void doesNothingAfterLosingLeadership() throws InterruptedException {
     world.leading = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -88,7 +91,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void continuesWithoutProofWhenQuorumIsDetached() throws InterruptedException {
-    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
   }
 
   @Test
@@ -133,7 +137,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
           world.leading = false;
         };
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.log).doesNotContain("promote beta", "follow gamma");
@@ -144,7 +149,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void suspendedLeaderRenewsIntent() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
 
-    assertThat(failover().resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover().resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(
@@ -223,7 +229,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   private int callsOfAWholeFailover() throws InterruptedException {
     FakeWorld whole = new FakeWorld(cluster);
-    assertThat(failover(whole).resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(failover(whole).resume(FailoverProgress.NONE))
+        .isInstanceOf(FailoverResult.Completed.class);
     return whole.calls;
   }
 

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * A world whose primary lives, with a client that commits before every call wherever it may.
@@ -144,7 +144,8 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   }
 
   @Override
-  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException {
     if (steps.containsKey(FailoverStep.RELEASE) && promoting != null) {
       throw new AssertionError("a primary is released although a promotion was intended");
     }

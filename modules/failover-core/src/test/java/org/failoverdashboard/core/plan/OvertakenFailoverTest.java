@@ -34,7 +34,8 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void fencesCandidateBeforeReattachingStandbys() throws InterruptedException {
     world.server("beta").heldUp = true;
 
-    assertThat(failover().cancelPromotion(begun, beta)).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(failover().cancelPromotion(begun, beta))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.told).containsExactly("FENCE [beta]", "RESTORE [beta, gamma]");
     assertThat(world.log).containsSubsequence("fence beta", "restore beta", "restore gamma");
@@ -44,7 +45,8 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void doesNotRollBackWhileCandidateMayBePromoted() throws InterruptedException {
     world.server("beta").silent = true;
 
-    assertThat(failover().cancelPromotion(begun, beta)).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(failover().cancelPromotion(begun, beta))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.server("gamma").upstream).isEmpty();
   }

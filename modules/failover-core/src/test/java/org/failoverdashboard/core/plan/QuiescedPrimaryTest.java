@@ -71,7 +71,8 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   void nextLeaderReportsRelease() throws InterruptedException {
     world.readOnly = true;
 
-    assertThat(switchover().resume(FailoverProgress.NONE, null)).isInstanceOf(FailoverResult.Abandoned.class);
+    assertThat(switchover().resume(FailoverProgress.NONE, null))
+        .isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.told).containsExactly("RELEASE [alpha]");
     assertThat(world.alphaTakesWrites()).isTrue();

@@ -17,7 +17,8 @@ class StepAuthorizerTest {
   private static final Duration FRESH = Duration.ofSeconds(1);
 
   private final TestCluster cluster = TestCluster.dead();
-  private final Map<FailoverStep, List<Node>> cut = Map.of(FailoverStep.CUT, List.of(cluster.node("beta")));
+  private final Map<FailoverStep, List<Node>> cut =
+      Map.of(FailoverStep.CUT, List.of(cluster.node("beta")));
   private final FakeWorld world = new FakeWorld(cluster);
   private final FakeTime time = new FakeTime();
   private final StepAuthorizer stepAuthorizer =
@@ -32,7 +33,8 @@ class StepAuthorizerTest {
   void failsAfterThreeSlowWrites() {
     assertThatExceptionOfType(FailoverLogException.class)
         .isThrownBy(() -> stepAuthorizer.recordIntent(cut, () -> recordTakes(FRESH)))
-        .satisfies(slow -> assertThat(slow.kind()).isEqualTo(FailoverLogException.Kind.UNAVAILABLE));
+        .satisfies(
+            slow -> assertThat(slow.kind()).isEqualTo(FailoverLogException.Kind.UNAVAILABLE));
 
     assertThat(time.nanos).isEqualTo(FRESH.multipliedBy(3).toNanos());
     assertThat(world.told).isEmpty();

@@ -142,7 +142,8 @@ class SwitchoverTest {
 
     FailoverResult end = switchover(world).begin();
 
-    assertThat(end).isEqualTo(new FailoverResult.Abandoned("target-lost", "beta refuses connections"));
+    assertThat(end)
+        .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta refuses connections"));
     assertThat(world.log).doesNotContain("quiesce alpha");
     assertThat(world.alphaTakesWrites()).isTrue();
   }
@@ -364,7 +365,8 @@ class SwitchoverTest {
 
     assertThat(end)
         .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-held-up"));
+            FailoverResult.Abandoned.class,
+            it -> assertThat(it.rule()).isEqualTo("target-held-up"));
     assertRestored(world, "");
   }
 

@@ -16,12 +16,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OwnershipResolverTest {
   private final Answers servers = new Answers(TestCluster.healthy());
   private final Cluster cluster = servers.cluster.cluster();
-  private final OwnershipMarker own = new OwnershipMarker(OURS, cluster.id().value(), 0, cluster.term(), "two");
+  private final OwnershipMarker own =
+      new OwnershipMarker(OURS, cluster.id().value(), 0, cluster.term(), "two");
 
   @Test
   void markerRoundTrips() {
     assertThat(OwnershipMarker.parse(own.text())).contains(own);
-    assertThat(OwnershipMarker.parse("held by failover-dashboard 2, in words of a later release")).isEmpty();
+    assertThat(OwnershipMarker.parse("held by failover-dashboard 2, in words of a later release"))
+        .isEmpty();
   }
 
   @Test
@@ -39,7 +41,9 @@ class OwnershipResolverTest {
     servers.entitled(new OwnershipRecord(OURS, 1, false, false, false));
     assertThat(servers.acts().markerToWrite(watched, "two")).isPresent();
     servers.entitled(OwnershipRecord.of(OURS).aboutToAct());
-    assertThat(servers.acts().markerToWrite(watched, "two")).as("something was ordered").isPresent();
+    assertThat(servers.acts().markerToWrite(watched, "two"))
+        .as("something was ordered")
+        .isPresent();
   }
 
   /** Whoever held it before our order would take the cluster for his again. */
@@ -57,7 +61,10 @@ class OwnershipResolverTest {
     servers.holds("alpha", OURS, 0, cluster.term());
 
     assertThat(servers.acts().markerToWrite(cluster, "two")).isEmpty();
-    assertThat(servers.acts().markerToWrite(cluster.withTerm(cluster.term() + 1, cluster.primary()), "two"))
+    assertThat(
+            servers
+                .acts()
+                .markerToWrite(cluster.withTerm(cluster.term() + 1, cluster.primary()), "two"))
         .isPresent();
   }
 
@@ -129,7 +136,9 @@ class OwnershipResolverTest {
     servers.says("beta", Kind.MANAGER, "Patroni", "its sessions are there", "patronictl");
     Optional<OwnershipResolver> before = Optional.of(servers.acts());
     Answers late = new Answers(TestCluster.healthy());
-    assertThat(late.acts().withLastKnownOwner(before).isMonitorOnly()).as("they answer, and it is gone").isFalse();
+    assertThat(late.acts().withLastKnownOwner(before).isMonitorOnly())
+        .as("they answer, and it is gone")
+        .isFalse();
 
     late.refuses("alpha", "08006").refuses("beta", "08006").refuses("gamma", "08006");
     OwnershipResolver silent = late.acts().withLastKnownOwner(before);

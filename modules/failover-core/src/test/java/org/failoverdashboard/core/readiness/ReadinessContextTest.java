@@ -51,10 +51,12 @@ class ReadinessContextTest {
   @EnumSource(Severity.class)
   void onlyHighestSeverityBlocksPromotion(Severity severity) {
     ReadinessContext facts =
-        ReadinessContext.of(cluster.snapshot(), new DeploymentFacts(true, true, null), servers.acts())
+        ReadinessContext.of(
+                cluster.snapshot(), new DeploymentFacts(true, true, null), servers.acts())
             .after(List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
 
-    assertThat(facts.blocksPromotion(cluster.node("beta"))).isEqualTo(severity == Severity.FORBIDS_BOTH);
+    assertThat(facts.blocksPromotion(cluster.node("beta")))
+        .isEqualTo(severity == Severity.FORBIDS_BOTH);
   }
 
   private Answers betaStreamsFrom(String host) {

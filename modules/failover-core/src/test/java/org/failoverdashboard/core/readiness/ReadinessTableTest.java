@@ -85,7 +85,9 @@ class ReadinessTableTest {
             "managed-elsewhere"),
         new Case(it -> it.patroni(patroni(false, "streaming", false)), "patroni"),
         new Case(
-            it -> it.patroni(PatroniCluster.unresponsive("nobody answers")), "patroni-silent", "patroni"),
+            it -> it.patroni(PatroniCluster.unresponsive("nobody answers")),
+            "patroni-silent",
+            "patroni"),
         new Case(it -> it.patroni(patroni(true, "streaming", false)), "patroni-paused", "patroni"),
         new Case(
             it ->
@@ -100,7 +102,9 @@ class ReadinessTableTest {
         new Case(
             it -> it.patroni(patroni(false, "streaming", true)), "patroni-restart beta", "patroni"),
         new Case(it -> it.holds("beta", Answers.THEIRS, 0, 1), "held-elsewhere"),
-        new Case(it -> it.entitled(new OwnershipRecord(Answers.OURS, 1, true, false, false)), "taken-over"),
+        new Case(
+            it -> it.entitled(new OwnershipRecord(Answers.OURS, 1, true, false, false)),
+            "taken-over"),
         new Case(
             it -> new Answers(new TestCluster().without("beta", "gamma").writes("alpha", 1000)),
             "no-standby"),
@@ -204,7 +208,8 @@ class ReadinessTableTest {
                     .says("gamma", Kind.OTHER_HOST, "gamma", "", ""),
             "not-followed-synchronous gamma"),
         new Case(
-            it -> lenient(FailureResponse.FAIL_OVER).says("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
+            it ->
+                lenient(FailureResponse.FAIL_OVER).says("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
             "not-followed beta"),
         new Case(
             it -> it.says("beta", Kind.MISSING_PROGRAM, "restore_command", "/opt/fetch", ""),
@@ -588,7 +593,8 @@ class ReadinessTableTest {
     assertThat(found.needsOperator()).isTrue();
     assertThat(found.standbyBlocker(servers.cluster.node("beta"), Severity::forbidsSwitchover))
         .isPresent();
-    assertThat(found.standbyBlocker(servers.cluster.node("gamma"), Severity::forbidsSwitchover)).isEmpty();
+    assertThat(found.standbyBlocker(servers.cluster.node("gamma"), Severity::forbidsSwitchover))
+        .isEmpty();
   }
 
   @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionContext;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -26,8 +26,8 @@ class VerdictRulesTest {
   }
 
   private static TestCluster coolingDown(TestCluster cluster) {
-    return cluster.circumstances(
-        _ -> new DecisionContext(true, true, false, Duration.ofHours(1), Duration.ZERO, null, null));
+    return cluster.circumstances(_ ->
+        new DecisionContext(true, true, false, Duration.ofHours(1), Duration.ZERO, null, null));
   }
 
   private static TestCluster suspected(FailureKind failure) {

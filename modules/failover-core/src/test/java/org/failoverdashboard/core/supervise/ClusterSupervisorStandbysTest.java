@@ -36,7 +36,8 @@ class ClusterSupervisorStandbysTest {
 
     switch (by) {
       case "a running failover" -> supervisor.resume(room.claim());
-      case "an order" -> supervisor.submit(room.order(PendingOperation.Kind.ADOPT, "beta", "it is"));
+      case "an order" ->
+          supervisor.submit(room.order(PendingOperation.Kind.ADOPT, "beta", "it is"));
       default -> room.diagnosed = Kind.PRIMARY_SUSPECTED;
     }
     supervisor.evaluate();

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the evidence needed to resume a failover that detached both standbys and chose beta. */
 class FailoverResumerEvidenceTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy().cut("beta", 1000));
+  private final SupervisorFixture room =
+      new SupervisorFixture(TestCluster.healthy().cut("beta", 1000));
   private final SnapshotFactory snapshotFactory = room.situation();
   private final SupervisedCluster state =
       new SupervisedCluster(room.seen.cluster().id(), room.means(), snapshotFactory);
@@ -44,7 +45,8 @@ class FailoverResumerEvidenceTest {
     room.seen.refusesForLong("beta");
     promoting(chosen);
 
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id(named), room.observed())).isEqualTo(ends);
+    assertThat(failoverResumer.yieldToAdoption(room.claim(), id(named), room.observed()))
+        .isEqualTo(ends);
 
     assertThat(room.records.log.contains("abandoned")).isEqualTo(ends);
     assertThat(failoverResumer.offer(room.claim())).as("still to be carried on").isEqualTo(!ends);
@@ -55,9 +57,11 @@ class FailoverResumerEvidenceTest {
     room.seen.refusesFor("beta", Duration.ofMillis(500));
 
     room.nanos = TestCluster.NOW - 1;
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed())).isFalse();
+    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed()))
+        .isFalse();
     room.nanos = TestCluster.NOW;
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed())).isTrue();
+    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed()))
+        .isTrue();
   }
 
   @Test
@@ -65,7 +69,8 @@ class FailoverResumerEvidenceTest {
     room.seen.refusesForLong("beta");
     room.records.down.add("progress");
 
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed())).isFalse();
+    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed()))
+        .isFalse();
 
     assertThat(room.records.log).isEmpty();
   }
@@ -130,7 +135,8 @@ class FailoverResumerEvidenceTest {
   @ValueSource(booleans = {true, false})
   void rollbackRestoresWritesOnlyOnARespondingPrimary(boolean answers) throws InterruptedException {
     room.seen = answers ? TestCluster.dead().readOnly("alpha", 1000, 1) : TestCluster.dead();
-    room.records.progress = new FailoverProgress(id("beta"), true, room.records.progress.upstreams());
+    room.records.progress =
+        new FailoverProgress(id("beta"), true, room.records.progress.upstreams());
 
     resume(room.claim());
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -17,7 +18,6 @@ import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,8 @@ class FailoverResumerTest {
   @Test
   void omitsTheLossWhenOnlyFinishingThePromotion() throws InterruptedException {
     room.seen.cut("beta", 1000);
-    room.records.progress = new FailoverProgress(room.seen.node("beta").id(), false, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("beta").id(), false, cut().upstreams());
 
     resume(room.claim());
 
@@ -325,7 +326,8 @@ class FailoverResumerTest {
     room.servers.down.clear();
     room.records.progress = new FailoverProgress(null, true, cut().upstreams());
 
-    assertThat(resume(switchover ? switchover() : room.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(resume(switchover ? switchover() : room.claim()))
+        .isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(room.servers.log).containsExactlyInAnyOrder("restore beta", "restore gamma");
     assertThat(room.records.log).contains("abandoned");
@@ -367,7 +369,8 @@ class FailoverResumerTest {
     if (leads) {
       room.seen.writes("gamma", 1100, 2);
     }
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), true, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("gamma").id(), true, cut().upstreams());
 
     resume(room.claim());
 
@@ -489,7 +492,9 @@ class FailoverResumerTest {
   @Test
   void promotedNodeStaysFencedWhileTheFormerPrimaryIsWritable() throws InterruptedException {
     room.seen =
-        TestCluster.healthy().synchronous(FencingStandbyNames.encode("", 7)).readOnly("beta", 1000, 2);
+        TestCluster.healthy()
+            .synchronous(FencingStandbyNames.encode("", 7))
+            .readOnly("beta", 1000, 2);
     room.servers.down.clear();
 
     resumePromotionOf("beta");
@@ -589,7 +594,8 @@ class FailoverResumerTest {
   }
 
   private void resumePromotionOf(String node, FailoverClaim claim) throws InterruptedException {
-    room.records.progress = new FailoverProgress(room.seen.node(node).id(), false, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node(node).id(), false, cut().upstreams());
     ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
     supervisor.resume(claim);
@@ -661,7 +667,8 @@ class FailoverResumerTest {
     room.seen = TestCluster.healthy();
     room.seen = streams ? room.seen.readOnly("alpha", 1000, 1) : room.seen.cut("gamma", 1000);
     room.servers.down.clear();
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), false, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("gamma").id(), false, cut().upstreams());
     ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
     supervisor.resume(switchover());
@@ -682,7 +689,8 @@ class FailoverResumerTest {
     room.seen = TestCluster.healthy().refuses("gamma");
     room.servers.down.clear();
     room.servers.down.add("gamma");
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), false, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("gamma").id(), false, cut().upstreams());
     ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
     supervisor.resume(switchover());
@@ -697,7 +705,8 @@ class FailoverResumerTest {
   void staleProbesDoNotRollBackAPromotion() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), false, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("gamma").id(), false, cut().upstreams());
 
     resume(switchover());
 
@@ -720,7 +729,8 @@ class FailoverResumerTest {
   @Test
   void refusedAdoptionDoesNotEndTheFailover() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").refusesForLong("gamma");
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), true, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("gamma").id(), true, cut().upstreams());
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.resume(room.claim());
     supervisor.submit(adopting("beta"));
@@ -751,7 +761,8 @@ class FailoverResumerTest {
             .refusesForLong("gamma");
     room.servers.down.clear();
     room.servers.down.add("gamma");
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), true, cut().upstreams());
+    room.records.progress =
+        new FailoverProgress(room.seen.node("gamma").id(), true, cut().upstreams());
     ClusterSupervisor supervisor = room.supervisor();
     PendingOperation adopt = adopting("alpha");
     supervisor.resume(switchover());

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -185,7 +185,8 @@ class FailoverRunTest {
 
     assertThat(room.records.log).contains("completed");
     assertThat(running()).isFalse();
-    assertThat(snapshotFactory.localSnapshot(room.observed()).circumstances().sinceLastFailover()).isNull();
+    assertThat(snapshotFactory.localSnapshot(room.observed()).circumstances().sinceLastFailover())
+        .isNull();
   }
 
   @Test
@@ -276,6 +277,9 @@ class FailoverRunTest {
   }
 
   private DomainEvent told(String type) {
-    return room.events.stream().filter(event -> event.type().equals(type)).findFirst().orElseThrow();
+    return room.events.stream()
+        .filter(event -> event.type().equals(type))
+        .findFirst()
+        .orElseThrow();
   }
 }

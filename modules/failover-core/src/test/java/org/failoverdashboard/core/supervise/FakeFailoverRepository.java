@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
-import org.failoverdashboard.core.supervise.fleet.Voters;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.Voters;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
@@ -76,14 +76,16 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
 
   private void asked(String what) throws FailoverLogException {
     if (down.contains(what)) {
-      throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
+      throw new FailoverLogException(
+          FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
     }
   }
 
   private void recorded(String what, long token) throws FailoverLogException {
     asked(what);
     if (token != leads || changed) {
-      throw new FailoverLogException(FailoverLogException.Kind.NOT_LEADING, "another observer leads");
+      throw new FailoverLogException(
+          FailoverLogException.Kind.NOT_LEADING, "another observer leads");
     }
     log.add(what);
     afterRecord.run();
@@ -100,7 +102,12 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public FailoverClaim claim(UUID id, UUID incident, PreFailoverTopology preFailoverTopology, Decision decision, long token)
+  public FailoverClaim claim(
+      UUID id,
+      UUID incident,
+      PreFailoverTopology preFailoverTopology,
+      Decision decision,
+      long token)
       throws FailoverLogException {
     recorded("claim", token);
     NodeId target = decision.outcome() == DecisionOutcome.SWITCH_OVER ? decision.subject() : null;
@@ -114,7 +121,8 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public void handToPatroni(PendingOperation ordered, UUID incident, long token) throws FailoverLogException {
+  public void handToPatroni(PendingOperation ordered, UUID incident, long token)
+      throws FailoverLogException {
     recorded("hand to Patroni", token);
   }
 
@@ -131,8 +139,11 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public void recordResult(PendingOperation ordered, Decision decision, long token) throws FailoverLogException {
-    boolean done = decision.outcome() != DecisionOutcome.REFUSE && decision.outcome() != DecisionOutcome.NOTHING;
+  public void recordResult(PendingOperation ordered, Decision decision, long token)
+      throws FailoverLogException {
+    boolean done =
+        decision.outcome() != DecisionOutcome.REFUSE
+            && decision.outcome() != DecisionOutcome.NOTHING;
     recorded((done ? "carry out " : "refuse ") + decision.rule(), token);
   }
 
@@ -166,7 +177,8 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public String intendFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
+  public String intendFollow(Cluster cluster, Node standby, long token)
+      throws FailoverLogException {
     recorded("intend to point " + standby.name(), token);
     return lastUpstream;
   }
@@ -236,12 +248,14 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException {
     recorded("intend " + steps.keySet(), claim.token());
   }
 
   @Override
-  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException {
+  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
+      throws FailoverLogException {
     recorded("intend [CUT]", claim.token());
   }
 
@@ -252,7 +266,8 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException {
+  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+      throws FailoverLogException {
     recorded("publish " + primary.name(), claim.token());
   }
 

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 
 /** Fake servers that log each operation, and fail it if they are down. */
 public final class FakeServers implements NodeOperations {
@@ -61,7 +61,8 @@ public final class FakeServers implements NodeOperations {
   }
 
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) throws NodeOperationException {
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+      throws NodeOperationException {
     done("prove", primary);
     return standbys ? WriteDurability.ACKNOWLEDGED : local;
   }
@@ -114,7 +115,8 @@ public final class FakeServers implements NodeOperations {
   }
 
   @Override
-  public void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException {
+  public void setSynchronousStandbys(Node primary, String before, String names)
+      throws NodeOperationException {
     done("await '" + names + "' instead of '" + before + "'", primary);
   }
 

@@ -2,10 +2,10 @@ package org.failoverdashboard.core.supervise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 class ObservedNodeStateTest {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
-import org.failoverdashboard.common.ControlDatabase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -54,7 +54,8 @@ class PromotedNodeDiagnoserTest {
   void diagnosesAPromotedNodeLikeAPrimary(String what, TestCluster cluster, Kind expected) {
     SupervisorFixture room = new SupervisorFixture(cluster);
 
-    ClusterObserved seen = PromotedNodeDiagnoser.diagnose(room, room.observed(), cluster.node("beta").id());
+    ClusterObserved seen =
+        PromotedNodeDiagnoser.diagnose(room, room.observed(), cluster.node("beta").id());
 
     assertThat(seen.diagnosis().kind()).isEqualTo(expected);
     assertThat(seen.observations().cluster().primary()).isEqualTo(cluster.node("beta").id());

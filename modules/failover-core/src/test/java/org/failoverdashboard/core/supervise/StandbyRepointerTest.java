@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -19,9 +19,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests repointing. {@code gamma} was unavailable when {@code beta} was promoted to timeline 2. */
 class StandbyRepointerTest {
-  private final SupervisorFixture room = new SupervisorFixture(failedOver().receivesNothing("gamma", 900));
+  private final SupervisorFixture room =
+      new SupervisorFixture(failedOver().receivesNothing("gamma", 900));
   private final SnapshotFactory snapshotFactory = room.situation();
-  private final StandbyRepointer standbyRepointer = new StandbyRepointer(room.means(), snapshotFactory);
+  private final StandbyRepointer standbyRepointer =
+      new StandbyRepointer(room.means(), snapshotFactory);
 
   private static TestCluster failedOver() {
     return TestCluster.healthy()

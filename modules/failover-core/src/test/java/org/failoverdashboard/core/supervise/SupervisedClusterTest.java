@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,8 +141,8 @@ class SupervisedClusterTest {
     "FAILOVER, gamma, record a refused operation",
     "ADOPT, alpha, record the new primary"
   })
-  void reportsWhyAnOperationCouldNotBeRecorded(PendingOperation.Kind kind, String target, String action)
-      throws InterruptedException {
+  void reportsWhyAnOperationCouldNotBeRecorded(
+      PendingOperation.Kind kind, String target, String action) throws InterruptedException {
     room.records.changed = true;
 
     supervisor.submit(room.order(kind, target, "maintenance"));

@@ -14,12 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -28,24 +33,20 @@ import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory environment for a supervisor, with a manual clock and scripted observations. */
-public final class SupervisorFixture implements MonitoringService, ParallelExecutor, ControlDatabase, Time {
+public final class SupervisorFixture
+    implements MonitoringService, ParallelExecutor, ControlDatabase, Time {
   /** Tests have a supervisor consider by themselves. */
   public static final ClusterSupervisor.WakeSignal NO_BELL =
       new ClusterSupervisor.WakeSignal() {
@@ -112,12 +113,14 @@ public final class SupervisorFixture implements MonitoringService, ParallelExecu
 
   public FailoverCircuitBreaker brake() {
     MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-    return new FailoverCircuitBreaker(brake, () -> regions, records, emitter, Actor.observer("here"), this);
+    return new FailoverCircuitBreaker(
+        brake, () -> regions, records, emitter, Actor.observer("here"), this);
   }
 
   /** Of an observer that started a minute ago. */
   public SnapshotFactory situation() {
-    SnapshotFactory snapshotFactory = new SnapshotFactory(this, this, records, records, brake(), this);
+    SnapshotFactory snapshotFactory =
+        new SnapshotFactory(this, this, records, records, brake(), this);
     advance(Duration.ofMinutes(1));
     return snapshotFactory;
   }
@@ -138,7 +141,10 @@ public final class SupervisorFixture implements MonitoringService, ParallelExecu
     return supervisor(supervisorContext, situation(), PreflightChecks.NONE);
   }
 
-  private ClusterSupervisor supervisor(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, PreflightChecks preflightChecks) {
+  private ClusterSupervisor supervisor(
+      SupervisorContext supervisorContext,
+      SnapshotFactory snapshotFactory,
+      PreflightChecks preflightChecks) {
     return new ClusterSupervisor(
         seen.cluster().id(),
         supervisorContext,

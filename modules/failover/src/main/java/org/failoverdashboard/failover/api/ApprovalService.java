@@ -2,8 +2,8 @@ package org.failoverdashboard.failover.api;
 
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.Decision;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,8 +15,8 @@ public interface CircuitBreakerService {
    * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it has not
    *     tripped on this instance
-   * @throws org.failoverdashboard.common.ControlDatabaseException if the release cannot be
-   *     stored; the breaker then stays tripped
+   * @throws org.failoverdashboard.common.ControlDatabaseException if the release cannot be stored;
+   *     the breaker then stays tripped
    */
   CircuitBreakerState release(Actor by, @Nullable String reason);
 }

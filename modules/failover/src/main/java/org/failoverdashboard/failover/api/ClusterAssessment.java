@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  *     {@code READY} or {@code NOT_READY}
  */
 public record ClusterAssessment(
-    FailoverVerdict verdict, @Nullable Readiness readiness, @Nullable FailoverPrediction explanation) {
+    FailoverVerdict verdict,
+    @Nullable Readiness readiness,
+    @Nullable FailoverPrediction explanation) {
   /** The assessment of a cluster that is not monitored yet. */
   public static final ClusterAssessment PENDING =
       new ClusterAssessment(

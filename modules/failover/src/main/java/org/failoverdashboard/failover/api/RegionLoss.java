@@ -16,7 +16,8 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
   }
 
   public static RegionLoss of(String region, List<FailoverPrediction> touched) {
-    List<FailoverPrediction> losing = touched.stream().filter(FailoverPrediction::losesPrimary).toList();
+    List<FailoverPrediction> losing =
+        touched.stream().filter(FailoverPrediction::losesPrimary).toList();
     return new RegionLoss(
         region,
         losing.size(),
@@ -29,13 +30,17 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
   }
 
   private static boolean isStuck(FailoverPrediction failoverPrediction) {
-    boolean led = !failoverPrediction.losesPrimary() || failoverPrediction.failsOver() || isManaged(failoverPrediction);
+    boolean led =
+        !failoverPrediction.losesPrimary()
+            || failoverPrediction.failsOver()
+            || isManaged(failoverPrediction);
     return !led || failoverPrediction.writesWait() != null;
   }
 
   /** An external manager replaces a failed primary, unless Patroni is paused or unresponsive. */
   private static boolean isManaged(FailoverPrediction failoverPrediction) {
-    List<String> guards = failoverPrediction.decision().vetoes().stream().map(GuardVeto::guard).toList();
+    List<String> guards =
+        failoverPrediction.decision().vetoes().stream().map(GuardVeto::guard).toList();
     return (guards.contains("managed-elsewhere") || guards.contains("patroni"))
         && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.DataLoss;
 import org.jspecify.annotations.Nullable;
 
 /**

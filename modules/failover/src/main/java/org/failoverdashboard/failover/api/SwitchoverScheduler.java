@@ -53,7 +53,8 @@ public interface SwitchoverScheduler {
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if one is already
    *     scheduled, a switchover is blocked now, or the key was used for another request
    */
-  UUID schedule(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
+  UUID schedule(
+      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
   /**
    * Cancels a scheduled switchover.

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,8 @@ public final class DecisionRecordFilter {
    * @param allowed the rate limit; it does not apply to a failover, and a rejected decision is
    *     tried again
    */
-  public boolean worthRecording(DecisionSnapshot snapshot, Decision decision, BooleanSupplier allowed) {
+  public boolean worthRecording(
+      DecisionSnapshot snapshot, Decision decision, BooleanSupplier allowed) {
     if (!snapshot.circumstances().leading()) {
       last = null;
       return false;

@@ -35,7 +35,9 @@ public record ScheduleDecision(@Nullable String callOff, boolean order) {
       case AHEAD -> NOTHING;
       case OPEN -> {
         if (barred != null) {
-          yield since.compareTo(PERMISSION_GRACE) < 0 ? NOTHING : new ScheduleDecision(barred, false);
+          yield since.compareTo(PERMISSION_GRACE) < 0
+              ? NOTHING
+              : new ScheduleDecision(barred, false);
         }
         yield obstacle == null ? new ScheduleDecision(null, true) : NOTHING;
       }

@@ -51,7 +51,8 @@ public record ScheduledFailback(SwitchoverScheduler.Request request, Node target
         && cluster.failbackCandidates().stream().anyMatch(node -> node.name().equals(target));
   }
 
-  private static ScheduledFailback within(DailyWindow hours, Cluster cluster, Node node, Instant now) {
+  private static ScheduledFailback within(
+      DailyWindow hours, Cluster cluster, Node node, Instant now) {
     Instant begins = hours.beginning(now);
     long among = hours.length().toSeconds() / SPREAD;
     Instant turn = begins.plusSeconds(Math.floorMod(cluster.id().hashCode(), among));

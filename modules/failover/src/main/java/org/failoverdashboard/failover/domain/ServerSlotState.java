@@ -3,8 +3,8 @@ package org.failoverdashboard.failover.domain;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * The replication slots and related settings of one server.

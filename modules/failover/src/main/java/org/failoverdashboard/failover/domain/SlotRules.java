@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.failover.domain.SlotTask.Advance;
 import org.failoverdashboard.failover.domain.SlotTask.Create;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
@@ -16,7 +17,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +117,8 @@ public final class SlotRules {
     return isIdle(holder, slot) ? advanced(holder, slot, reader.flushed()) : Optional.empty();
   }
 
-  private static Optional<SlotTask> advanced(ServerSlotState holder, ReplicationSlot slot, Lsn held) {
+  private static Optional<SlotTask> advanced(
+      ServerSlotState holder, ReplicationSlot slot, Lsn held) {
     Lsn to = held.compareTo(holder.replayed()) < 0 ? held : holder.replayed();
     boolean behind = slot.restart() != null && slot.restart().compareTo(to) < 0;
     return behind ? Optional.of(new Advance(holder.node(), slot.name(), to)) : Optional.empty();
@@ -192,7 +193,8 @@ public final class SlotRules {
    * too. Logical subscribers wait for it (slot.c, {@code StandbySlotsHaveCaughtup}), so it must
    * advance.
    */
-  private static boolean isAwaitedOfItself(ServerSlotState holder, ReplicationSlot slot, @Nullable Node owner) {
+  private static boolean isAwaitedOfItself(
+      ServerSlotState holder, ReplicationSlot slot, @Nullable Node owner) {
     return holder.node().equals(owner) && holder.awaited().contains(slot.name()) && !slot.lost();
   }
 

@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.domain;
 
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** An idempotent maintenance action on a replication slot. */
 public sealed interface SlotTask {

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.SnapshotPayload;
-import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.failover.domain.DecisionRecordFilter;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.TokenBucket;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.TokenBucket;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.SnapshotPayload;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
+import org.failoverdashboard.failover.domain.DecisionRecordFilter;
 
 /**
  * Records the leader instance's decisions about a failing cluster with their snapshots, so that
@@ -60,7 +60,8 @@ final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
 
   @Override
   public void decided(DecisionSnapshot snapshot, Decision decision) {
-    if (decisionRecordFilter.worthRecording(snapshot, decision, () -> fleet.tryAcquire(snapshot.nowNanos()))) {
+    if (decisionRecordFilter.worthRecording(
+        snapshot, decision, () -> fleet.tryAcquire(snapshot.nowNanos()))) {
       threads.newThread(() -> recordLater(snapshot, decision)).start();
     }
   }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
-import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Marks an incident as a drill if a simulated fault on the lab network caused it.

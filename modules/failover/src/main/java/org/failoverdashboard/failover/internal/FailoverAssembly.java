@@ -9,13 +9,21 @@ import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.TokenBucket;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
+import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -23,66 +31,58 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
-import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.ApprovalService;
-import org.failoverdashboard.failover.api.SwitchoverPermission;
-import org.failoverdashboard.failover.api.PredictionService;
-import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
 import org.failoverdashboard.failover.internal.moves.RegionMoveExecutor;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore;
-import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
+import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.observers.LeaderElection;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
-import org.failoverdashboard.failover.internal.orders.ScheduledSwitchoverStore;
 import org.failoverdashboard.failover.internal.orders.ApprovalStore;
-import org.failoverdashboard.failover.internal.orders.DrillSwitchback;
-import org.failoverdashboard.failover.internal.orders.OperationReader;
-import org.failoverdashboard.failover.internal.orders.OperationStore;
-import org.failoverdashboard.failover.internal.orders.OperationValidator;
-import org.failoverdashboard.failover.internal.orders.OperationPreview;
 import org.failoverdashboard.failover.internal.orders.DefaultApprovalService;
 import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.orders.DefaultSwitchoverScheduler;
-import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
-import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.orders.DrillSwitchback;
+import org.failoverdashboard.failover.internal.orders.OperationPreview;
+import org.failoverdashboard.failover.internal.orders.OperationReader;
+import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.orders.ScheduledSwitchoverStore;
 import org.failoverdashboard.failover.internal.readiness.DefaultTakeoverService;
+import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
+import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
+import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.failover.internal.servers.PatroniRestClient;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
-import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.SlotNameStore;
-import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
+import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.secrets.SecretCipher;
-import org.failoverdashboard.common.time.TokenBucket;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Wires the failover module together, with or without a container. The caller runs each {@link
@@ -188,7 +188,8 @@ public final class FailoverAssembly {
     this.given = given;
     this.errors = new RateLimitedErrorLog(LOG::log, given.time());
     // The lease belongs to this run, so a restarted instance is a new holder.
-    this.lease = new LeaderLease(given.database(), observer + "/" + given.ids().next(), given.time());
+    this.lease =
+        new LeaderLease(given.database(), observer + "/" + given.ids().next(), given.time());
     this.leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
     this.considered = new TokenBucket(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
@@ -213,10 +214,12 @@ public final class FailoverAssembly {
     this.breakerService =
         new JdbcCircuitBreakerService(brake, given.database(), given.events(), lease, observer);
     this.snapshotFactory =
-        new SnapshotFactory(given.watches(), given.control(), lease, jdbcVoteStore, brake, given.time());
+        new SnapshotFactory(
+            given.watches(), given.control(), lease, jdbcVoteStore, brake, given.time());
     this.ownershipStore = new OwnershipStore(given.database(), given.events());
     this.patroni = new PatroniRestClient(given.inventory());
-    OwnershipMarkerWriter markerWriter = new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
+    OwnershipMarkerWriter markerWriter =
+        new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
     this.readiness =
         new ReadinessMonitor(
             given.connections(),
@@ -245,7 +248,8 @@ public final class FailoverAssembly {
             given.threads());
     this.rejoinCoordinator = rejoiner();
     this.drillSwitchback =
-        new DrillSwitchback(new LeaseGuardedStatements(given.database(), lease.holder()), lease, given.ids());
+        new DrillSwitchback(
+            new LeaseGuardedStatements(given.database(), lease.holder()), lease, given.ids());
     this.slotReconciler =
         new ReplicationSlotReconciler(
             new JdbcReplicationSlots(new NodeSql(given.connections(), node -> false)),
@@ -313,7 +317,9 @@ public final class FailoverAssembly {
         new PeriodicJobRunner(
             List.of(
                 new Job("read the circuit breaker state", breakerService::read),
-                new Job("read the instances", () -> snapshotFactory.observers(jdbcVoteStore.observers())),
+                new Job(
+                    "read the instances",
+                    () -> snapshotFactory.observers(jdbcVoteStore.observers())),
                 new Job("read the running failovers", supervisorRegistry::readRecords),
                 new Job("advance evacuations and failbacks", regionMoveExecutor::reconcile),
                 new Job("start scheduled switchovers", appointments::reconcile),
@@ -349,7 +355,12 @@ public final class FailoverAssembly {
 
   private ClusterSupervisor supervisor(ClusterId cluster, ClusterSupervisor.WakeSignal wakeSignal) {
     return new ClusterSupervisor(
-        cluster, supervisorContext(cluster), snapshotFactory, readiness, decisionRecorder(), wakeSignal);
+        cluster,
+        supervisorContext(cluster),
+        snapshotFactory,
+        readiness,
+        decisionRecorder(),
+        wakeSignal);
   }
 
   private DecisionRecorder decisionRecorder() {
@@ -395,12 +406,20 @@ public final class FailoverAssembly {
             .map(words ->
                 new RejoinCommand(words, given.rejoinLimit(), given.time()).in(given.threads()));
     return new RejoinCoordinator(
-        ledger, given.watches(), lease, snapshotFactory, readiness, rejoinAction, emitter, given.time());
+        ledger,
+        given.watches(),
+        lease,
+        snapshotFactory,
+        readiness,
+        rejoinAction,
+        emitter,
+        given.time());
   }
 
   /** What would be done if a primary were lost now. */
   public PredictionService explanations() {
-    return new FailoverPredictor(given.watches(), snapshotFactory, readiness, given.controlRegion());
+    return new FailoverPredictor(
+        given.watches(), snapshotFactory, readiness, given.controlRegion());
   }
 
   /** Sets the listener for readiness changes. */
@@ -447,7 +466,10 @@ public final class FailoverAssembly {
       throw new InventoryConflictException(
           "",
           "Patroni was not %s: %s. If Patroni no longer manages %s, clear the cluster's patroni field first."
-              .formatted(ordered.paused() ? "paused" : "resumed", patroniResponse.words(), cluster.name()));
+              .formatted(
+                  ordered.paused() ? "paused" : "resumed",
+                  patroniResponse.words(),
+                  cluster.name()));
     }
   }
 

@@ -12,29 +12,29 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.failover.api.SwitchoverScheduler;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
-import org.failoverdashboard.failover.api.SwitchoverPermission;
-import org.failoverdashboard.failover.api.PredictionService;
-import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.secrets.SecretCipher;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 
 /** Produces the failover module's CDI beans. */
 @ApplicationScoped
@@ -152,6 +152,7 @@ class FailoverBeans {
       MonitoringService watches,
       IdGenerator idGenerator,
       Time time) {
-    return new InstanceHeartbeat(database, idGenerator.next(), watches.instanceName(), region.orElse(null), time);
+    return new InstanceHeartbeat(
+        database, idGenerator.next(), watches.instanceName(), region.orElse(null), time);
   }
 }

@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.failover.api.ClusterAssessment;
@@ -87,12 +87,15 @@ final class FailoverPredictor implements PredictionService {
                 seen -> assess(snapshotFactory.cachedSnapshot(seen))));
   }
 
-  private FailoverPrediction explanation(Cluster cluster, boolean losesPrimary, DecisionSnapshot supposed) {
+  private FailoverPrediction explanation(
+      Cluster cluster, boolean losesPrimary, DecisionSnapshot supposed) {
     Readiness readiness = preflight.cached(cluster.id());
     Decision decision = ReadinessRules.predict(supposed, readiness);
     // An external failover manager also manages the synchronous standbys.
     Optional<String> waits =
-        readiness.watchedOnly() ? Optional.empty() : SynchronousQuorumCheck.whyWritesWait(supposed, decision);
+        readiness.watchedOnly()
+            ? Optional.empty()
+            : SynchronousQuorumCheck.whyWritesWait(supposed, decision);
     return new FailoverPrediction(
         cluster,
         losesPrimary,
@@ -103,13 +106,18 @@ final class FailoverPredictor implements PredictionService {
 
   @Override
   public List<FailoverPrediction> regionLost(String region) {
-    MassFailure massFailure = snapshotFactory.predictMassFailure(node -> node.region().equals(region));
+    MassFailure massFailure =
+        snapshotFactory.predictMassFailure(node -> node.region().equals(region));
     return watches.all().stream()
         .filter(seen -> touches(seen.observations().cluster(), region))
         .map(seen -> {
           Cluster cluster = seen.observations().cluster();
           DecisionSnapshot without =
-              snapshotFactory.snapshot(seen).ifLeading().withMassFailure(massFailure).ifRegionLost(region);
+              snapshotFactory
+                  .snapshot(seen)
+                  .ifLeading()
+                  .withMassFailure(massFailure)
+                  .ifRegionLost(region);
           return explanation(
               cluster,
               losesPrimary(cluster, region),

@@ -38,7 +38,8 @@ public class FailoverTimers {
   void start() {
     failover.inventoryChanged();
     for (FailoverTask failoverTask : FailoverTask.values()) {
-      timers.createIntervalTimer(0, failoverTask.every().toMillis(), new TimerConfig(failoverTask.name(), false));
+      timers.createIntervalTimer(
+          0, failoverTask.every().toMillis(), new TimerConfig(failoverTask.name(), false));
     }
   }
 

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
-import org.failoverdashboard.failover.api.CircuitBreakerState;
-import org.failoverdashboard.failover.api.CircuitBreakerService;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
-import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.CircuitBreakerState;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
 /** Stores releases of the mass-failover circuit breaker, so that every instance applies them. */
@@ -39,7 +39,11 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   private @Nullable UUID lastOwn;
 
   JdbcCircuitBreakerService(
-      FailoverCircuitBreaker brake, DataSource database, EventStore events, LeaderLease lease, String observer) {
+      FailoverCircuitBreaker brake,
+      DataSource database,
+      EventStore events,
+      LeaderLease lease,
+      String observer) {
     this.brake = brake;
     this.database = database;
     this.events = events;

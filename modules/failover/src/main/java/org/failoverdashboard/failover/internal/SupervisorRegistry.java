@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
@@ -27,7 +28,6 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one supervisor thread for each cluster in the inventory. */
@@ -96,7 +96,8 @@ final class SupervisorRegistry implements FailoverCapability {
   /** Not in an EJB: its container would take ten times as long as what is done here. */
   @Dependent
   static class Listener {
-    static void observed(@Observes ClusterObserved observed, SupervisorRegistry supervisorRegistry) {
+    static void observed(
+        @Observes ClusterObserved observed, SupervisorRegistry supervisorRegistry) {
       supervisorRegistry.observed(observed);
     }
   }
@@ -220,7 +221,8 @@ final class SupervisorRegistry implements FailoverCapability {
   }
 
   private Running start(ClusterId cluster) {
-    ClusterSupervisor supervisor = supervisors.apply(cluster, new SemaphoreSignal(new Semaphore(0)));
+    ClusterSupervisor supervisor =
+        supervisors.apply(cluster, new SemaphoreSignal(new Semaphore(0)));
     Consumer<RuntimeException> failures =
         unexpected ->
             LOG.log(

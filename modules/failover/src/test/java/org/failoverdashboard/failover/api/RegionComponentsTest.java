@@ -28,13 +28,15 @@ class RegionComponentsTest {
             Optional.of("us-east-1"));
 
     assertThat(parts)
-        .isEqualTo(new RegionComponents(List.of(new ObserverThere("fra-1", true)), 1, 1, true, false));
+        .isEqualTo(
+            new RegionComponents(List.of(new ObserverThere("fra-1", true)), 1, 1, true, false));
   }
 
   @Test
   void omitsComponentsWithoutConfiguredRegion() {
     RegionComponents parts =
-        RegionComponents.of(HERE, List.of(observer("a", null, 0)), Optional.empty(), Optional.empty());
+        RegionComponents.of(
+            HERE, List.of(observer("a", null, 0)), Optional.empty(), Optional.empty());
 
     assertThat(parts).isEqualTo(new RegionComponents(List.of(), 0, 1, false, false));
   }

@@ -37,7 +37,8 @@ class RegionLossTest {
       DecisionOutcome outcome,
       @Nullable String waits,
       String... guards) {
-    List<GuardVeto> vetoes = List.of(guards).stream().map(guard -> new GuardVeto(guard, "", "")).toList();
+    List<GuardVeto> vetoes =
+        List.of(guards).stream().map(guard -> new GuardVeto(guard, "", "")).toList();
     return new FailoverPrediction(
         new Cluster(
             new ClusterId(new UUID(0, 1)), name, Policy.DEFAULT, List.of(), 1, null, false, 1),

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.failover.domain.SlotTask.Advance;
 import org.failoverdashboard.failover.domain.SlotTask.Create;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
@@ -18,10 +20,8 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 /** Alpha is the primary; beta and gamma stream from it, each by the slot of its name. */
@@ -396,7 +396,8 @@ class SlotRulesTest {
     }
   }
 
-  private ServerSlotState server(Node node, boolean standby, String slot, long flushed, long replayed) {
+  private ServerSlotState server(
+      Node node, boolean standby, String slot, long flushed, long replayed) {
     return new ServerSlotState(
         node,
         standby,

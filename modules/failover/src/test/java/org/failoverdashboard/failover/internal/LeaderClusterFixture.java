@@ -6,10 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -18,21 +24,15 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
-import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.PlaintextCipher;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -63,9 +63,15 @@ public abstract class LeaderClusterFixture extends OneCluster {
 
   public FailoverClaim claim(UUID id) throws FailoverLogException {
     PreFailoverTopology preFailoverTopology =
-        new PreFailoverTopology(known(), old.id(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
+        new PreFailoverTopology(
+            known(), old.id(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
     return ledger()
-        .claim(id, new UUID(0, 8), preFailoverTopology, decision(DecisionOutcome.SWITCH_OVER), lease.token());
+        .claim(
+            id,
+            new UUID(0, 8),
+            preFailoverTopology,
+            decision(DecisionOutcome.SWITCH_OVER),
+            lease.token());
   }
 
   public void complete(FailoverClaim claim) throws FailoverLogException {

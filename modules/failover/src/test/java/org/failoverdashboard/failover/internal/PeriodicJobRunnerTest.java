@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.Test;
 
 class PeriodicJobRunnerTest implements Time {

@@ -4,6 +4,8 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.NodeSample;
@@ -15,18 +17,16 @@ import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.events.HashChainVerifier;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.history.internal.events.HashChainVerifier;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.incidents.JdbcIncidentReportService;
 import org.failoverdashboard.history.internal.past.InventoryReplay;
-import org.failoverdashboard.history.internal.samples.SampleRollup;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
+import org.failoverdashboard.history.internal.samples.SampleRollup;
 import org.failoverdashboard.history.internal.samples.SampleStore;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Gives CLI commands and benchmarks access to the history store without an application server. */
@@ -57,7 +57,8 @@ public final class StandaloneHistory {
    * @param until the last position to check; null for all
    * @throws SQLException if the database is unavailable or has no event store
    */
-  public static HashChainReport verify(DataSource control, @Nullable Long until) throws SQLException {
+  public static HashChainReport verify(DataSource control, @Nullable Long until)
+      throws SQLException {
     return new HashChainVerifier(control).walk(until);
   }
 
@@ -84,7 +85,8 @@ public final class StandaloneHistory {
   }
 
   /** Creates the missing partitions for a time range. */
-  public void createPartitions(SampleResolution level, Instant from, Instant to) throws SQLException {
+  public void createPartitions(SampleResolution level, Instant from, Instant to)
+      throws SQLException {
     partitions.make(level, from, to);
   }
 

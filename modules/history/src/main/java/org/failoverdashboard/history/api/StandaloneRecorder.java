@@ -2,19 +2,19 @@ package org.failoverdashboard.history.api;
 
 import java.nio.file.Path;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.events.EventDurability;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.events.EventStorePoller;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.Time;
 
 /** Runs the event recording pipeline without an application server, for benchmarks. */
 public final class StandaloneRecorder implements AutoCloseable {

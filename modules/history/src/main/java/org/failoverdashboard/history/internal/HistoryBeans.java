@@ -15,20 +15,25 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
-import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.history.api.incidents.HistoryReadSource;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.history.api.incidents.HistoryReadSource;
-import org.failoverdashboard.history.api.past.PointInTimeService;
 import org.failoverdashboard.history.api.past.DecisionReplayService;
+import org.failoverdashboard.history.api.past.PointInTimeService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.failoverdashboard.history.internal.charts.ChartReader;
@@ -39,29 +44,24 @@ import org.failoverdashboard.history.internal.events.EventJournal;
 import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
+import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteService;
 import org.failoverdashboard.history.internal.incidents.JdbcIncidentReportService;
-import org.failoverdashboard.history.internal.past.PastSampleReader;
-import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
-import org.failoverdashboard.history.internal.past.JdbcPointInTimeService;
-import org.failoverdashboard.history.internal.past.JdbcDecisionReplayService;
 import org.failoverdashboard.history.internal.past.ClusterViewReader;
 import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
+import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
+import org.failoverdashboard.history.internal.past.JdbcDecisionReplayService;
+import org.failoverdashboard.history.internal.past.JdbcPointInTimeService;
+import org.failoverdashboard.history.internal.past.PastSampleReader;
 import org.failoverdashboard.history.internal.samples.DiskSampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.CurrentRequest;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 
 /** Produces the CDI beans of the history module and passes events to its recorders. */
 @ApplicationScoped
@@ -167,7 +167,8 @@ class HistoryBeans {
       @ConfigProperty(name = "failover.history.keep-raw-days", defaultValue = "7") int raw,
       @ConfigProperty(name = "failover.history.keep-minutes-days", defaultValue = "90") int minutes,
       @ConfigProperty(name = "failover.history.keep-hours-days", defaultValue = "731") int hours) {
-    return SampleRetentionPolicy.of(Duration.ofDays(raw), Duration.ofDays(minutes), Duration.ofDays(hours));
+    return SampleRetentionPolicy.of(
+        Duration.ofDays(raw), Duration.ofDays(minutes), Duration.ofDays(hours));
   }
 
   @Produces
@@ -214,7 +215,8 @@ class HistoryBeans {
       ChartService chartService,
       Inventory inventory,
       Time time) {
-    return new JdbcIncidentReportService(new EventReader(dataSource), recent, chartService, inventory, time);
+    return new JdbcIncidentReportService(
+        new EventReader(dataSource), recent, chartService, inventory, time);
   }
 
   @Produces
@@ -229,9 +231,15 @@ class HistoryBeans {
       IdGenerator idGenerator,
       Time time) {
     // Read from the primary, because a follow-up can be completed right after it is added.
-    JdbcIncidentReportService reports = new JdbcIncidentReportService(reader, recent, chartService, inventory, time);
+    JdbcIncidentReportService reports =
+        new JdbcIncidentReportService(reader, recent, chartService, inventory, time);
     return new DefaultIncidentNoteService(
-        incidentService, reports::eventsOf, happened::fire, new EventAppender(control), idGenerator, time);
+        incidentService,
+        reports::eventsOf,
+        happened::fire,
+        new EventAppender(control),
+        idGenerator,
+        time);
   }
 
   @Produces

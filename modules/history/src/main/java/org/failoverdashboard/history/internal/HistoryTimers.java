@@ -17,17 +17,17 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.domain.charts.NodeSampler;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
 import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.retention.EventRetention;
-import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
+import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Runs the periodic sampling, rollup and retention tasks. Each instance has its own non-persistent
@@ -81,7 +81,9 @@ public class HistoryTimers {
   void start() {
     for (HistoryTask historyTask : HistoryTask.values()) {
       timers.createIntervalTimer(
-          historyTask.every().toMillis(), historyTask.every().toMillis(), new TimerConfig(historyTask.name(), false));
+          historyTask.every().toMillis(),
+          historyTask.every().toMillis(),
+          new TimerConfig(historyTask.name(), false));
     }
   }
 

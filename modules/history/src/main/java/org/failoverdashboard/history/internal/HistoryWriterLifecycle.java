@@ -29,7 +29,9 @@ import org.failoverdashboard.history.internal.samples.SampleWriter;
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
 // Where the cores are busy they give way to a failover (jvm.options, ThreadPriorityPolicy).
-@ManagedThreadFactoryDefinition(name = HistoryWriterLifecycle.THREADS, priority = Thread.MIN_PRIORITY)
+@ManagedThreadFactoryDefinition(
+    name = HistoryWriterLifecycle.THREADS,
+    priority = Thread.MIN_PRIORITY)
 public class HistoryWriterLifecycle {
   static final String THREADS = "java:app/concurrent/history";
 

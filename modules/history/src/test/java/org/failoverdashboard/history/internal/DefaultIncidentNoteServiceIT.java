@@ -13,6 +13,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
@@ -20,12 +25,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteService;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
 import org.junit.jupiter.api.Test;
 
 /** What several people write on the same thing at the same time. */
@@ -77,7 +77,8 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
         .containsOnlyOnce(NoteEvents.DONE);
   }
 
-  private static boolean ends(DefaultIncidentNoteService notes, UUID incident, UUID followUp, String who) {
+  private static boolean ends(
+      DefaultIncidentNoteService notes, UUID incident, UUID followUp, String who) {
     try {
       notes.completeFollowUp(incident, followUp, "It lies in the ground", Actor.person(who));
       return true;

@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.internal.events.EventQueue;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
@@ -22,7 +23,6 @@ import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventJournal;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -209,7 +209,8 @@ class EventWriterIT extends StoredHistory {
   void whatTheJournalGaveOutTwiceIsWrittenOnce(@TempDir Path directory) throws Exception {
     Path twice = directory.resolve("events.journal");
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
-    journal.append(IntStream.range(0, 50).mapToObj(events::numbered).map(EventContent::of).toList());
+    journal.append(
+        IntStream.range(0, 50).mapToObj(events::numbered).map(EventContent::of).toList());
     journal.close();
     byte[] before = Files.readAllBytes(twice);
     for (int run = 0; run < 2; run++) {

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.past.InventoryVerification;
-import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
-import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
+import org.failoverdashboard.history.internal.events.EventAppender;
+import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -115,7 +115,8 @@ class InventoryReplayIT extends StoredHistory {
       throws SQLException {
     Instant at = now.minus(Duration.ofSeconds(Math.round(days * 86_400)));
     DomainEvent event =
-        new DomainEvent(idGenerator.next(), stream, type, at, Actor.person("ann"), null, "Why", payload);
+        new DomainEvent(
+            idGenerator.next(), stream, type, at, Actor.person("ann"), null, "Why", payload);
     try (var connection = control.dataSource().getConnection()) {
       EventAppender.appendTo(connection, List.of(event));
     }

@@ -10,32 +10,32 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
-import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
+import org.failoverdashboard.history.api.past.ClusterPlayback;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastFleet;
 import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
-import org.failoverdashboard.history.api.past.ClusterPlayback;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.past.PastSampleReader;
+import org.failoverdashboard.history.internal.past.ClusterViewReader;
 import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
 import org.failoverdashboard.history.internal.past.JdbcPointInTimeService;
-import org.failoverdashboard.history.internal.past.ClusterViewReader;
+import org.failoverdashboard.history.internal.past.PastSampleReader;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,7 +102,8 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
 
     PastCluster then = past.cluster("orders", at(100.5)).orElseThrow();
     assertThat(then.watched()).isTrue();
-    assertThat(then.nodes().get(1).numbers()).isEqualTo(new SampledMetrics(at(100), 77L, 2.5, 20.25));
+    assertThat(then.nodes().get(1).numbers())
+        .isEqualTo(new SampledMetrics(at(100), 77L, 2.5, 20.25));
     assertThat(past.cluster("orders", at(200)).orElseThrow().watched()).isFalse();
   }
 
@@ -209,6 +210,13 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
 
   private DomainEvent event(double second, String stream, String type, Map<String, Object> with) {
     return new DomainEvent(
-        idGenerator.next(), stream, type, at(second), Actor.person("ann"), null, "It happened", with);
+        idGenerator.next(),
+        stream,
+        type,
+        at(second),
+        Actor.person("ann"),
+        null,
+        "It happened",
+        with);
   }
 }

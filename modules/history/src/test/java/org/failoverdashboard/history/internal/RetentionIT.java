@@ -16,14 +16,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.history.api.past.PastCluster;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
@@ -31,21 +37,15 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
-import org.failoverdashboard.history.internal.past.PastSampleReader;
+import org.failoverdashboard.history.internal.past.ClusterViewReader;
 import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
 import org.failoverdashboard.history.internal.past.JdbcPointInTimeService;
-import org.failoverdashboard.history.internal.past.ClusterViewReader;
+import org.failoverdashboard.history.internal.past.PastSampleReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -512,7 +512,14 @@ class RetentionIT extends StoredHistory {
   private DomainEvent event(
       double days, String stream, String type, @Nullable UUID incident, Map<String, Object> with) {
     return new DomainEvent(
-        idGenerator.next(), stream, type, ago(days), Actor.person("ann"), incident, "It happened", with);
+        idGenerator.next(),
+        stream,
+        type,
+        ago(days),
+        Actor.person("ann"),
+        incident,
+        "It happened",
+        with);
   }
 
   private Instant ago(double days) {

@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.assertj.core.data.Offset;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.charts.Chart.Point;
@@ -28,12 +30,10 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.internal.charts.ChartQuery;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
+import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,7 +61,9 @@ class SamplesIT {
   void startServer(@TempDir Path directory) {
     control = new HistoryDatabase(directory);
     store = new SampleStore(control.dataSource(), "here");
-    upkeep = new SampleMaintenance(control.dataSource(), new Running(), SampleRetentionPolicy.DEFAULT, TIME);
+    upkeep =
+        new SampleMaintenance(
+            control.dataSource(), new Running(), SampleRetentionPolicy.DEFAULT, TIME);
     charts = new ChartReader(control.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME);
   }
 
@@ -169,7 +171,10 @@ class SamplesIT {
     Duration gone = Duration.ofMinutes(1);
     ChartReader old =
         new ChartReader(
-            control.dataSource(), "here", SampleRetentionPolicy.of(gone, gone, Duration.ofDays(1)), TIME);
+            control.dataSource(),
+            "here",
+            SampleRetentionPolicy.of(gone, gone, Duration.ofDays(1)),
+            TIME);
 
     Chart chart = old.chart(NODE, null, hour.plusSeconds(600), hour.plusSeconds(690), 240);
     assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);

@@ -13,8 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.failoverdashboard.history.api.events.EventDurability;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -24,16 +29,11 @@ import org.failoverdashboard.history.internal.events.EventJournal;
 import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
-import org.failoverdashboard.history.internal.events.EventWriter;
-import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
+import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.JdbcEventLog;
+import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.incidents.JdbcIncidentService;
-import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.ReadyDatabase;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 
 /** History as one observer runs it, put together as in the container. */
 final class TestObserver implements AutoCloseable {

@@ -14,13 +14,13 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabSecrets;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,8 +9,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,13 @@ final class ByteForwarder {
   private long lineFree;
   private long latestArrival;
 
-  ByteForwarder(InputStream in, OutputStream out, String peer, Direction direction, ProxyLinks links, Time time) {
+  ByteForwarder(
+      InputStream in,
+      OutputStream out,
+      String peer,
+      Direction direction,
+      ProxyLinks links,
+      Time time) {
     this.in = in;
     this.out = out;
     this.peer = peer;

@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.failoverdashboard.lab.network.ProxyLinks.Jitter;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,8 +8,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 
 /** One connection through a proxy: two pumps, one for each direction. */
 final class ProxiedConnection {
@@ -21,7 +21,12 @@ final class ProxiedConnection {
   private final Time time;
 
   private ProxiedConnection(
-      Socket client, Socket server, InputStream fromClient, String peer, ProxyLinks links, Time time) {
+      Socket client,
+      Socket server,
+      InputStream fromClient,
+      String peer,
+      ProxyLinks links,
+      Time time) {
     this.client = client;
     this.server = server;
     this.fromClient = fromClient;
@@ -31,7 +36,8 @@ final class ProxiedConnection {
   }
 
   static ProxiedConnection open(
-      Socket client, Socket server, boolean asksPeer, ProxyLinks links, Time time) throws IOException {
+      Socket client, Socket server, boolean asksPeer, ProxyLinks links, Time time)
+      throws IOException {
     client.setTcpNoDelay(true);
     server.setTcpNoDelay(true);
     if (!asksPeer) {
@@ -72,7 +78,8 @@ final class ProxiedConnection {
       ByteForwarder byteForwarder =
           switch (direction) {
             case TO_SERVER ->
-                new ByteForwarder(fromClient, server.getOutputStream(), peer, direction, links, time);
+                new ByteForwarder(
+                    fromClient, server.getOutputStream(), peer, direction, links, time);
             case FROM_SERVER ->
                 new ByteForwarder(
                     server.getInputStream(),

@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.lab.LabNode;
 
 /** The rows that were acknowledged to one client, in the order in which it learnt of it. */
 final class AcknowledgedCommits {

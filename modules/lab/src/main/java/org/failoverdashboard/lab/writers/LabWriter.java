@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,8 @@ public final class LabWriter implements AutoCloseable {
   private LabWriter(LabCluster cluster, Duration interval, Duration patience, Time time) {
     this.seats =
         cluster.nodes().stream()
-            .map(node -> new WriterSessionHolder(node.name(), node.address(), cluster.writer(), patience))
+            .map(node ->
+                new WriterSessionHolder(node.name(), node.address(), cluster.writer(), patience))
             .toList();
     this.interval = interval;
     this.time = time;
@@ -114,7 +115,8 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Returns the seat after a commit, null after a failure. */
-  private @Nullable WriterSessionHolder write(WriterSessionHolder seat) throws InterruptedException {
+  private @Nullable WriterSessionHolder write(WriterSessionHolder seat)
+      throws InterruptedException {
     long next = time.nanoTime() + interval.toNanos();
     long row = id++;
     try {

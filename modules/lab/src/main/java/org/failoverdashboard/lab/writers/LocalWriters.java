@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Detects split brain by continuously writing to every node, bypassing the fault proxies, and

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Properties;
-import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 
 /** A writer's connection to one node, through the proxy for clients. */
 public final class WriterSession implements AutoCloseable {

@@ -3,8 +3,8 @@ package org.failoverdashboard.lab.writers;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a writer's session to one node open and reconnects after a failure. */

@@ -123,8 +123,10 @@ public final class AddCommand {
       change(cluster + "/policy", policy);
       readiness = checkReadiness(cluster);
     }
-    console.print(AddCommandOutput.of(cluster, readiness, known(cluster, "explain"), serverArgument));
-    console.print(AddCommandOutput.haproxy(required(program.send("GET", CLUSTERS + "/" + cluster, ""))));
+    console.print(
+        AddCommandOutput.of(cluster, readiness, known(cluster, "explain"), serverArgument));
+    console.print(
+        AddCommandOutput.haproxy(required(program.send("GET", CLUSTERS + "/" + cluster, ""))));
   }
 
   /** Ignores errors, because a newly added cluster may have no data yet. */
@@ -209,7 +211,9 @@ public final class AddCommand {
   private String addNew() {
     String password = DatabasePasswordReader.of(arguments, commandContext);
     ObjectNode asked =
-        JSON.createObjectNode().put("host", serverArgument.host()).put("port", serverArgument.port());
+        JSON.createObjectNode()
+            .put("host", serverArgument.host())
+            .put("port", serverArgument.port());
     asked.put("user", user()).put("password", password).put("database", database());
     region().ifPresent(region -> asked.put("region", region));
     asked.put("name", arguments.options().get("name"));
@@ -220,11 +224,17 @@ public final class AddCommand {
             "Discovering the cluster's servers",
             () -> program.send("POST", CLUSTERS + "/discover", asked.toString()));
     if (answer.status() != 200) {
-      throw new LauncherException(AddCommandOutput.refused(answer.body()) + "\n\n" + setupInstructions());
+      throw new LauncherException(
+          AddCommandOutput.refused(answer.body()) + "\n\n" + setupInstructions());
     }
     JsonNode found = answer.body();
     console.print(AddCommandOutput.found(found));
-    found.path("cluster").path("nodes").valueStream().map(ServerArgument::at).forEach(this::refuseKnown);
+    found
+        .path("cluster")
+        .path("nodes")
+        .valueStream()
+        .map(ServerArgument::at)
+        .forEach(this::refuseKnown);
     if (!found.path("complete").asBoolean() && !incomplete) {
       throw new LauncherException(
           "Nothing was added because a server is missing or unreachable. Fix the"
@@ -328,7 +338,8 @@ public final class AddCommand {
             .append(name)
             .append('=')
             .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-    return AddCommandOutput.setupInstructions(required(program.send("GET", "/api/v1/admission" + query, "")));
+    return AddCommandOutput.setupInstructions(
+        required(program.send("GET", "/api/v1/admission" + query, "")));
   }
 
   /** Waits for a readiness check that started after the last change. */

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** Formats API responses as terminal output for {@code ./failover add}. */
@@ -88,14 +88,17 @@ final class AddCommandOutput {
   /**
    * @param explained the decision that a primary failure would cause now
    */
-  static String of(String cluster, JsonNode readiness, JsonNode explained, ServerArgument serverArgument) {
+  static String of(
+      String cluster, JsonNode readiness, JsonNode explained, ServerArgument serverArgument) {
     if (readiness.path("ready").isNull()) {
       return cluster
           + " is monitored, but its readiness has not been checked yet. Run this again in"
           + " a minute.";
     }
-    Stream<String> findings = readiness.path("findings").valueStream().map(AddCommandOutput::finding);
-    return Stream.concat(findings, Stream.of(conclusion(cluster, readiness, explained, serverArgument)))
+    Stream<String> findings =
+        readiness.path("findings").valueStream().map(AddCommandOutput::finding);
+    return Stream.concat(
+            findings, Stream.of(conclusion(cluster, readiness, explained, serverArgument)))
         .collect(Collectors.joining("\n\n"));
   }
 

@@ -13,8 +13,8 @@ import java.util.HexFormat;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
-import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.launcher.LauncherException;
 
 /** Reads and verifies a backup file. */
 final class BackupArchive implements AutoCloseable {

@@ -39,10 +39,12 @@ public final class BackupCommand {
     Path data = StartCommand.dataDirectory(parsed, commandContext);
     CliConsole console = commandContext.console();
     try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+        ControlDatabaseHandle.open(
+            StartCommand.settings(data, commandContext), commandContext.time())) {
       Path untried = file.resolveSibling(file.getFileName() + ".untried");
       BackupManifest written =
-          console.stepWithResult("Writing " + untried, () -> write(control, untried, commandContext));
+          console.stepWithResult(
+              "Writing " + untried, () -> write(control, untried, commandContext));
       InventoryVerification proof =
           parsed.isOn("verify", true)
               ? console.stepWithResult(
@@ -53,7 +55,8 @@ public final class BackupCommand {
     }
   }
 
-  private static BackupManifest write(ControlDatabaseHandle control, Path file, CommandContext commandContext) {
+  private static BackupManifest write(
+      ControlDatabaseHandle control, Path file, CommandContext commandContext) {
     try {
       return new BackupWriter(control.dataSource()).write(file, commandContext.time().now());
     } catch (SQLException | IOException e) {

@@ -11,10 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.postgres.Sql;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.MigrationVersion;
@@ -114,7 +114,8 @@ final class BackupLoader {
     }
   }
 
-  private void copy(Connection connection, BackupManifest.Table table) throws SQLException, IOException {
+  private void copy(Connection connection, BackupManifest.Table table)
+      throws SQLException, IOException {
     String sql =
         "copy %s (%s) from stdin"
             .formatted(ArchiveWriter.quoted(table.name()), ArchiveWriter.quoted(table.columns()));
@@ -129,7 +130,8 @@ final class BackupLoader {
   }
 
   /** Advances identity sequences past the restored values. */
-  private static void advanceSequences(Connection connection, BackupManifest.Table table) throws SQLException {
+  private static void advanceSequences(Connection connection, BackupManifest.Table table)
+      throws SQLException {
     for (String column : new SchemaCatalog(connection).identities(table.name())) {
       Sql.execute(
           connection,

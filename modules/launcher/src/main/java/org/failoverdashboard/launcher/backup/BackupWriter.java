@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
-import org.failoverdashboard.common.postgres.Sql;
 
 /** Writes a consistent snapshot of a running control database to a backup file. */
 final class BackupWriter {

@@ -2,14 +2,14 @@ package org.failoverdashboard.launcher.backup;
 
 import java.io.IOException;
 import java.sql.SQLException;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.OutdatedControlDatabase;
 import org.failoverdashboard.embedded.StagedControlDatabase;
-import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Upgrades the embedded control database to the current PostgreSQL major version by backup and
@@ -23,7 +23,8 @@ public final class ControlDatabaseUpgrade {
    *
    * @param cache holds the PostgreSQL binaries of the previous release
    */
-  public static void run(DashboardServerSettings settings, CommandContext commandContext, BinaryCache cache) {
+  public static void run(
+      DashboardServerSettings settings, CommandContext commandContext, BinaryCache cache) {
     OutdatedControlDatabase.find(settings, cache)
         .ifPresent(earlier ->
             commandContext

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.StandaloneHistory;
 
 /**
  * Pauses all automatic actions in a restored database, because its terms and primaries may be out
@@ -100,16 +100,19 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
     if (manifest.has("cluster", "paused_until")) {
       update(connection, END_PAUSES_FOR_A_TIME);
     }
-    recordEvents(at, "cluster.paused", old, update(connection, PAUSE, BY.kind(), BY.name(), now, old));
+    recordEvents(
+        at, "cluster.paused", old, update(connection, PAUSE, BY.kind(), BY.name(), now, old));
     recordEvents(at, "failover.abandoned", over, update(connection, END_FAILOVERS, now, over));
     String orders = END_OPERATIONS.formatted(manifest.has("operation", "successor") ? BEGUN : "");
-    recordEvents(at, "order.abandoned", over, update(connection, orders, now, over, manifest.takenAt()));
+    recordEvents(
+        at, "order.abandoned", over, update(connection, orders, now, over, manifest.takenAt()));
     if (manifest.has("appointment", "ended_at")) {
       recordEvents(at, "order.abandoned", over, update(connection, END_APPOINTMENTS, now, over));
     }
     if (manifest.has("region_move", "held")) {
       for (String move : update(connection, HOLD_MOVES)) {
-        addEvent(at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", move));
+        addEvent(
+            at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", move));
       }
     }
   }

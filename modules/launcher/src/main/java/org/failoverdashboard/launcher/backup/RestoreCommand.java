@@ -6,16 +6,16 @@ import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
-import org.failoverdashboard.embedded.StagedControlDatabase;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.StagedControlDatabase;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StartCommand;
 import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.UuidV7;
 import org.flywaydb.core.Flyway;
 
 /** Implements {@code ./failover restore}, which restores a backup and pauses every cluster. */
@@ -34,17 +34,20 @@ public final class RestoreCommand {
       console.step("Verifying " + file, archive::verify);
       StateDirectory.lock(data, "Failover Dashboard");
       DashboardServerSettings settings = StartCommand.settings(data, commandContext);
-      try (StagedControlDatabase control = StagedControlDatabase.open(settings, commandContext.time())) {
+      try (StagedControlDatabase control =
+          StagedControlDatabase.open(settings, commandContext.time())) {
         console.step("Restoring", () -> restore(archive, control, commandContext));
       }
       console.print(summary(archive.manifest()));
     }
   }
 
-  private static void restore(BackupArchive archive, StagedControlDatabase control, CommandContext commandContext) {
+  private static void restore(
+      BackupArchive archive, StagedControlDatabase control, CommandContext commandContext) {
     try {
       IdGenerator idGenerator = new UuidV7(commandContext.time(), new SecureRandom());
-      PauseAfterRestore pause = new PauseAfterRestore(archive.manifest(), idGenerator, commandContext.time());
+      PauseAfterRestore pause =
+          new PauseAfterRestore(archive.manifest(), idGenerator, commandContext.time());
       new BackupLoader(archive, control.dataSource()).load(pause);
       // New events need the current schema.
       Flyway.configure().dataSource(control.dataSource()).load().migrate();

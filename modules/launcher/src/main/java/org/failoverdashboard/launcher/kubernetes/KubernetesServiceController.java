@@ -46,7 +46,8 @@ public final class KubernetesServiceController {
    * @param kubernetes the URL of the Kubernetes API
    * @param account the service account directory with token, ca.crt and namespace
    */
-  public KubernetesServiceController(URI program, Path key, URI kubernetes, Path account) throws IOException {
+  public KubernetesServiceController(URI program, Path key, URI kubernetes, Path account)
+      throws IOException {
     this.program = new BearerRestClient(program, key, Optional.empty());
     this.kubernetes =
         new BearerRestClient(
@@ -74,7 +75,8 @@ public final class KubernetesServiceController {
     URI kubernetes =
         URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     try {
-      new KubernetesServiceController(commandContext.http(), Path.of(key), kubernetes, ACCOUNT).runForever(commandContext);
+      new KubernetesServiceController(commandContext.http(), Path.of(key), kubernetes, ACCOUNT)
+          .runForever(commandContext);
     } catch (IOException e) {
       throw new LauncherException(
           "Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
@@ -180,7 +182,8 @@ public final class KubernetesServiceController {
   }
 
   /** Returns false if the write must be retried in the next round. */
-  private boolean write(PrimaryEndpoint primaryEndpoint, Optional<JsonNode> slice) throws IOException {
+  private boolean write(PrimaryEndpoint primaryEndpoint, Optional<JsonNode> slice)
+      throws IOException {
     String services = "/api/v1/namespaces/" + namespace + "/services";
     if (kubernetes.get(services + "/" + primaryEndpoint.service()).isEmpty()) {
       kubernetes.change("POST", services, primaryEndpoint.newService());

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  *     its terms
  * @param term increases with every new primary
  */
-record PrimaryEndpoint(String cluster, String id, long term, String node, InetAddress address, int port) {
+record PrimaryEndpoint(
+    String cluster, String id, long term, String node, InetAddress address, int port) {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String CLUSTER = "failover-dashboard/cluster";
   private static final String TERM = "failover-dashboard/term";

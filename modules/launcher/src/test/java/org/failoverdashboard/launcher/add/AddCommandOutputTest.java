@@ -100,7 +100,8 @@ class AddCommandOutputTest {
             AddCommandOutput.refused(
                 json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
         .isEqualTo("host is away");
-    assertThat(AddCommandOutput.refused(json("{'detail':'Not now.','errors':[]}"))).isEqualTo("Not now.");
+    assertThat(AddCommandOutput.refused(json("{'detail':'Not now.','errors':[]}")))
+        .isEqualTo("Not now.");
   }
 
   @ParameterizedTest

@@ -19,7 +19,8 @@ class DatabasePasswordReaderTest {
 
   private static String read(Path file) {
     List<String> given = List.of("--password-file", file.toString());
-    return DatabasePasswordReader.of(CliArguments.parse(given, Set.of("password-file")), TestEnvironment.here());
+    return DatabasePasswordReader.of(
+        CliArguments.parse(given, Set.of("password-file")), TestEnvironment.here());
   }
 
   @Test

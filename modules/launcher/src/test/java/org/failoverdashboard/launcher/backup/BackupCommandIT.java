@@ -26,23 +26,23 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.fixtures.ControlPostgres;
+import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.past.InventoryVerification;
-import org.failoverdashboard.fixtures.ControlPostgres;
-import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -258,7 +258,8 @@ class BackupCommandIT {
         assertThat(text(connection, "show transaction_isolation")).isEqualTo("repeatable read");
       }
 
-      BackupManifest taken = new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);
+      BackupManifest taken =
+          new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);
 
       assertThat(taken.tables()).isEqualTo(manifest.tables());
       for (int session = 0; session < 2 * Pooler.SESSIONS; session++) {

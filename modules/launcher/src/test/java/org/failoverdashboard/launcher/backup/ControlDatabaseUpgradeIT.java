@@ -14,19 +14,19 @@ import java.sql.Statement;
 import java.util.Map;
 import java.util.zip.ZipFile;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.OutdatedControlDatabase;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.TestEnvironment;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -136,7 +136,8 @@ final class ControlDatabaseUpgradeIT {
         assertThat(count).isEqualTo(expected.path("events").asInt());
         assertThat(id).isEqualTo(last.path("id").asText());
       }
-      BackupManifest now = new BackupWriter(source).write(directory.resolve("now.backup"), TIME.now());
+      BackupManifest now =
+          new BackupWriter(source).write(directory.resolve("now.backup"), TIME.now());
       assertThat(now.tables()).isEqualTo(before.manifest().tables());
       assertThat(now.ends()).isEqualTo(before.manifest().ends());
       server.stop(StopMode.FAST);

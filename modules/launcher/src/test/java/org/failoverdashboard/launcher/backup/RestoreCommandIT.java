@@ -27,7 +27,8 @@ final class RestoreCommandIT {
       RestoreCommand.run(List.of(BACKUP.toString(), "--data", data.toString()), commandContext);
 
       try (ControlDatabaseHandle control =
-          ControlDatabaseHandle.open(StartCommand.settings(data, commandContext), commandContext.time())) {
+          ControlDatabaseHandle.open(
+              StartCommand.settings(data, commandContext), commandContext.time())) {
         BackupManifest again =
             new BackupWriter(control.dataSource())
                 .write(directory.resolve("again.backup"), commandContext.time().now());

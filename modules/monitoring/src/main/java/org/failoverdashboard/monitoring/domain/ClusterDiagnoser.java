@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -12,8 +14,6 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.text.UnitFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,8 @@ public final class ClusterDiagnoser {
         primary.acceptsWrites() && !strays.isEmpty()
             ? of(Kind.TWO_PRIMARIES, null, multipleWritersEvidence(seen, primary, strays, nowNanos))
             : published(seen, primary, nowNanos);
-    NodeObservations successor = SuccessorDetector.of(seen, diagnosis.kind(), nowNanos).orElse(null);
+    NodeObservations successor =
+        SuccessorDetector.of(seen, diagnosis.kind(), nowNanos).orElse(null);
     if (strays.isEmpty() && (successor == null || !primary.acceptsWrites())) {
       return diagnosis;
     }
@@ -75,7 +76,9 @@ public final class ClusterDiagnoser {
         .formatted(
             primary.node().name(),
             names(strays),
-            WriteStallDetector.of(seen, primary, nowNanos).map(stall -> "; " + stall.evidence()).orElse(""));
+            WriteStallDetector.of(seen, primary, nowNanos)
+                .map(stall -> "; " + stall.evidence())
+                .orElse(""));
   }
 
   private static Diagnosis published(
@@ -159,7 +162,9 @@ public final class ClusterDiagnoser {
       return of(stall.kind(), primary, stall.evidence());
     }
     List<NodeObservations> atLarge =
-        seen.others().stream().filter(node -> SuccessorDetector.mayAcceptWrites(seen, node)).toList();
+        seen.others().stream()
+            .filter(node -> SuccessorDetector.mayAcceptWrites(seen, node))
+            .toList();
     if (!atLarge.isEmpty()) {
       return of(Kind.TWO_PRIMARIES, primary, unfencedPrimaryEvidence(name, atLarge));
     }
@@ -259,7 +264,8 @@ public final class ClusterDiagnoser {
         WitnessSelector.responding(seen).stream()
             .filter(node -> node.receivedMessageSince(nowNanos - limit.toNanos()))
             .toList();
-    return evaluateWitnesses(seen, primary, what + " (for " + UnitFormat.time(silence) + ")", heardLately);
+    return evaluateWitnesses(
+        seen, primary, what + " (for " + UnitFormat.time(silence) + ")", heardLately);
   }
 
   /**

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -26,11 +29,8 @@ import org.failoverdashboard.monitoring.api.observations.WriteStatus;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +70,10 @@ public final class ClusterMonitor {
    *     KeepaliveRequester} does; must not block
    */
   public ClusterMonitor(
-      Cluster cluster, MonitoringListener monitoringListener, Consumer<ClusterObservations> signOfLife, Time time) {
+      Cluster cluster,
+      MonitoringListener monitoringListener,
+      Consumer<ClusterObservations> signOfLife,
+      Time time) {
     this.monitoringListener = monitoringListener;
     this.keepaliveRequester = signOfLife;
     this.time = time;
@@ -269,7 +272,8 @@ public final class ClusterMonitor {
     List<NodeView> nodes =
         seen.nodes().stream()
             .map(node ->
-                NodeViewFactory.view(seen, node, positions, previous.get(node.node().id()), nowNanos, now))
+                NodeViewFactory.view(
+                    seen, node, positions, previous.get(node.node().id()), nowNanos, now))
             .toList();
     return new ClusterView(
         cluster.id(),

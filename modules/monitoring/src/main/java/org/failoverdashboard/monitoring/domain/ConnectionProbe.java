@@ -3,11 +3,11 @@ package org.failoverdashboard.monitoring.domain;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +123,8 @@ public final class KeepaliveRequester {
                 requestKeepalive(seen.cluster().id(), standby, patience, Duration.ZERO);
               } else {
                 Duration counted = sinceLastMessage(seen.cluster().id(), standby);
-                requestKeepalive(seen.cluster().id(), standby, patience.plus(LOOKS_AT_CLOCK), counted);
+                requestKeepalive(
+                    seen.cluster().id(), standby, patience.plus(LOOKS_AT_CLOCK), counted);
               }
             });
       }

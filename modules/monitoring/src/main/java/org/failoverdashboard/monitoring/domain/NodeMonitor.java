@@ -1,12 +1,12 @@
 package org.failoverdashboard.monitoring.domain;
 
 import java.time.Duration;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.Backoff;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Probes one node in a loop. Between probes it blocks on a socket read, so that it detects a closed

@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.monitoring.api.observations.WalLineage;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.monitoring.api.observations.WalLineage;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the displayed state of a node from its observations, as a pure function. */
@@ -71,7 +71,8 @@ public final class NodeViewFactory {
       long nowNanos) {
     if (seen.node().maintenance()) {
       return new Judged(
-          NodeState.MAINTENANCE, "in maintenance" + Suspension.describe(seen.node().maintainedBy()));
+          NodeState.MAINTENANCE,
+          "in maintenance" + Suspension.describe(seen.node().maintainedBy()));
     }
     if (seen.latest() == null) {
       return new Judged(NodeState.UNKNOWN, "not probed yet");
@@ -109,7 +110,9 @@ public final class NodeViewFactory {
     }
     return new Judged(
         NodeState.PRIMARY,
-        WriteStallDetector.of(cluster, seen, nowNanos).map(WriteStallDetector.Stall::evidence).orElse("accepts writes"));
+        WriteStallDetector.of(cluster, seen, nowNanos)
+            .map(WriteStallDetector.Stall::evidence)
+            .orElse("accepts writes"));
   }
 
   /**

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /**
  * Creates history events from a change of a cluster view: node state changes, and writes that stall
@@ -74,6 +74,7 @@ public final class StateChangeEvents {
   private DomainEvent event(
       ClusterView cluster, String type, String reason, Map<String, Object> payload) {
     String stream = DomainEvent.clusterStream(cluster.name());
-    return new DomainEvent(idGenerator.next(), stream, type, time.now(), observer, null, reason, payload);
+    return new DomainEvent(
+        idGenerator.next(), stream, type, time.now(), observer, null, reason, payload);
   }
 }

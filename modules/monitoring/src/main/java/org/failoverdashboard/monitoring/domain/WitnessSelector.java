@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -13,7 +14,6 @@ import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,8 @@ public final class WitnessSelector {
    * available. One that was detached or disconnected long before provides no evidence.
    */
   static List<NodeObservations> responding(ClusterObservations seen) {
-    OptionalLong lostNanos = seen.primary().map(WitnessSelector::lastUsable).orElse(OptionalLong.empty());
+    OptionalLong lostNanos =
+        seen.primary().map(WitnessSelector::lastUsable).orElse(OptionalLong.empty());
     List<NodeObservations> direct =
         seen.others().stream()
             .filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
@@ -69,7 +70,8 @@ public final class WitnessSelector {
             ? STUCK_AFTER_EXIT
             : STUCK_AFTER_TIMEOUT;
     long since = probe.atNanos() - limit.plus(seen.cluster().policy().silenceLimit()).toNanos();
-    return since - primary.unusableSince().orElseThrow() >= 0 && !standby.receivedMessageSince(since);
+    return since - primary.unusableSince().orElseThrow() >= 0
+        && !standby.receivedMessageSince(since);
   }
 
   /**

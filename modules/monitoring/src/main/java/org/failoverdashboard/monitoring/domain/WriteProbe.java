@@ -3,12 +3,12 @@ package org.failoverdashboard.monitoring.domain;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -11,7 +12,6 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.text.UnitFormat;
 
 /**
  * Detects stalled writes on a responding primary, as pure functions.
@@ -152,7 +152,10 @@ public final class WriteStallDetector {
                 .current()
                 .filter(state -> state.inRecovery() && !isStreaming(state))
                 .map(state ->
-                    "; " + node.node().name() + " " + NodeViewFactory.disconnected(cluster, node, state))
+                    "; "
+                        + node.node().name()
+                        + " "
+                        + NodeViewFactory.disconnected(cluster, node, state))
                 .stream())
         .collect(Collectors.joining());
   }

@@ -11,9 +11,9 @@ import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
@@ -142,7 +142,8 @@ final class ConnectionFailureClassifier {
   /** Replaces the driver's vague network messages, and keeps the server's own messages. */
   private static String words(FailureKind kind, SQLException failure) {
     return switch (kind) {
-      case TIMED_OUT, REFUSED, BLOCKED, DATA_MISSING, RESET, UNROUTABLE, UNRESOLVED -> kind.description();
+      case TIMED_OUT, REFUSED, BLOCKED, DATA_MISSING, RESET, UNROUTABLE, UNRESOLVED ->
+          kind.description();
       case UNTRUSTED -> kind.description() + ": " + message(failure);
       case CONNECTION_LOST,
           STARTING_UP,

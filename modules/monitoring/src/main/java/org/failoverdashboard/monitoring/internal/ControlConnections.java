@@ -53,14 +53,16 @@ final class ControlConnections implements NodeConnections {
   @Override
   public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
     boolean hurries = timeout.compareTo(Duration.ofSeconds(1)) < 0;
-    try (Connection connection = hurries ? connector.open(node) : connector.openWithLongTimeout(node)) {
+    try (Connection connection =
+        hurries ? connector.open(node) : connector.openWithLongTimeout(node)) {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);
     }
   }
 
   @Override
-  public <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work) throws SQLException {
+  public <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work)
+      throws SQLException {
     try (Connection connection = connector.openIn(database, node)) {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);

@@ -17,7 +17,8 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
   private final NodeProbe probe;
   private boolean placed;
 
-  JdbcProbeSessions(Node node, NodeConnector connector, ConnectLimiter connectLimiter, NodeProbe probe) {
+  JdbcProbeSessions(
+      Node node, NodeConnector connector, ConnectLimiter connectLimiter, NodeProbe probe) {
     this.node = node;
     this.connector = connector;
     this.limiter = connectLimiter;

@@ -8,13 +8,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
+import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes {@code wal_receiver_timeout} on standbys over their control connections. */
@@ -42,7 +42,10 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
   /**
    * @param threads starts a thread of that name
    */
-  JdbcReceiverTimeouts(NodeConnections connections, ImmediateProbe immediateProbe, BiConsumer<String, Runnable> threads) {
+  JdbcReceiverTimeouts(
+      NodeConnections connections,
+      ImmediateProbe immediateProbe,
+      BiConsumer<String, Runnable> threads) {
     this.connections = connections;
     this.immediateProbe = immediateProbe;
     this.threads = threads;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck.Result;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -16,7 +17,6 @@ import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 

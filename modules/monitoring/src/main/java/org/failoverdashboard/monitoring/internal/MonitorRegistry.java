@@ -17,10 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
@@ -28,13 +31,13 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
 import org.failoverdashboard.monitoring.domain.ConnectionProbe;
-import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.monitoring.domain.ExitEvidence;
-import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
+import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -42,10 +45,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a monitor for each node in the inventory and provides their latest results. */
@@ -90,7 +90,8 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     this.observer = observer;
     this.time = time;
     this.keepaliveRequester =
-        new KeepaliveRequester(new JdbcReceiverTimeouts(control, this::probeNode, this::startThread), time);
+        new KeepaliveRequester(
+            new JdbcReceiverTimeouts(control, this::probeNode, this::startThread), time);
     this.histories = new TimelineReader(new TimelineHistoryFiles(control), this::startThread, time);
   }
 
@@ -109,7 +110,9 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       ClusterMonitor watch =
           watches.computeIfAbsent(
               cluster.id(),
-              _ -> new ClusterMonitor(cluster, monitoringListener, keepaliveRequester::observed, time));
+              _ ->
+                  new ClusterMonitor(
+                      cluster, monitoringListener, keepaliveRequester::observed, time));
       watch.changed(cluster);
       for (Node node : cluster.nodes()) {
         wanted.add(node.id());
@@ -241,7 +244,8 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     if (policy.writeProbeInterval().isZero()) {
       return;
     }
-    JdbcWriteProbeConnection writer = new JdbcWriteProbeConnection(policy, connector, limiter, control, this::startThread, time);
+    JdbcWriteProbeConnection writer =
+        new JdbcWriteProbeConnection(policy, connector, limiter, control, this::startThread, time);
     WriteProbe writes =
         new WriteProbe(
             watch::observations,
@@ -288,7 +292,8 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   private void answered(ClusterMonitor watch, Node node, ServerState state) {
     if (state.timeline() > 0) {
-      histories.seenOn(node, state.timeline(), (read, history) -> watch.recordHistory(read.id(), history));
+      histories.seenOn(
+          node, state.timeline(), (read, history) -> watch.recordHistory(read.id(), history));
       if (watch.observations().cluster().nodes().size() > 1) {
         warmIfRestarted(node, state);
       }

@@ -2,13 +2,13 @@ package org.failoverdashboard.monitoring.internal;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.RoundRobinBatcher;
 
 /**
  * Wires up the monitoring components, with or without a container. It has no timers: the caller
@@ -44,12 +44,17 @@ public final class MonitoringAssembly {
    * @param observer the name of this instance
    */
   public MonitoringAssembly(
-      Inventory inventory, MonitoringListener monitoringListener, ThreadFactory threads, String observer, Time time) {
+      Inventory inventory,
+      MonitoringListener monitoringListener,
+      ThreadFactory threads,
+      String observer,
+      Time time) {
     NodeConnector connector = new NodeConnector(inventory);
     this.inventory = inventory;
     this.connections = new ControlConnections(connector);
     this.monitorRegistry =
-        new MonitorRegistry(inventory, connector, connections, monitoringListener, threads, observer, time);
+        new MonitorRegistry(
+            inventory, connector, connections, monitoringListener, threads, observer, time);
   }
 
   public MonitoringService watches() {

@@ -35,7 +35,8 @@ public class MonitoringTimers {
   @PostConstruct
   void start() {
     for (MonitoringTask monitoringTask : MonitoringTask.values()) {
-      timers.createIntervalTimer(0, monitoringTask.every().toMillis(), new TimerConfig(monitoringTask.name(), false));
+      timers.createIntervalTimer(
+          0, monitoringTask.every().toMillis(), new TimerConfig(monitoringTask.name(), false));
     }
   }
 

@@ -12,13 +12,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.SessionSettings;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.SessionSettings;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.postgresql.Driver;
 
 /** Opens direct, unpooled connections to monitored servers. */

@@ -14,13 +14,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,7 +168,8 @@ final class NodeProbe {
       return byDefault;
     }
     try (Statement statement = connection.createStatement();
-        ResultSet writes = statement.executeQuery("select " + ServerSettingsSql.HAS_READ_WRITE_OVERRIDE)) {
+        ResultSet writes =
+            statement.executeQuery("select " + ServerSettingsSql.HAS_READ_WRITE_OVERRIDE)) {
       writes.next();
       return !writes.getBoolean(1);
     }

@@ -136,7 +136,11 @@ final class ProbeStatement {
       return statement
           .replace(
               READ_ONLY,
-              from(readOnly, READ_ONLY, ServerSettingsSql.READ_ONLY_IN_FILES, ServerSettingsSql.FENCED))
+              from(
+                  readOnly,
+                  READ_ONLY,
+                  ServerSettingsSql.READ_ONLY_IN_FILES,
+                  ServerSettingsSql.FENCED))
           .replace(
               COMMIT,
               from(

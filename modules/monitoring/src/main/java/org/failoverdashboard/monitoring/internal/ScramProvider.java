@@ -14,8 +14,8 @@ import javax.crypto.SecretKeyFactorySpi;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A security provider that routes PBKDF2 key derivation through {@link SaltedPasswordCache}, because
- * the JDBC driver has no hook for a cache.
+ * A security provider that routes PBKDF2 key derivation through {@link SaltedPasswordCache},
+ * because the JDBC driver has no hook for a cache.
  */
 final class ScramProvider extends Provider {
   private static final long serialVersionUID = 1;

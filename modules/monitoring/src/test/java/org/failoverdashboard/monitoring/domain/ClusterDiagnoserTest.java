@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterDiagnoserTest {
-  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us", "ap");
+  private final ObservationScenario observationScenario =
+      ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void unknownBeforeFirstProbe() {
@@ -153,7 +154,8 @@ class ClusterDiagnoserTest {
     observationScenario.unpublished();
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
-    assertThat(diagnosis(observationScenario).primary()).isEqualTo(observationScenario.seen("eu").node().id());
+    assertThat(diagnosis(observationScenario).primary())
+        .isEqualTo(observationScenario.seen("eu").node().id());
   }
 
   /** For example, a Patroni standby cluster that is declared on its own. */
@@ -238,15 +240,20 @@ class ClusterDiagnoserTest {
         .answers("us", disconnectedStandby("0/1"));
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("waiting for confirmation from ap");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("waiting for confirmation from ap");
   }
 
   @Test
   void suspectedUntilLastStandbyDisconnects() {
-    observationScenario.at(250).fails("eu", FailureKind.REFUSED).answers("ap", disconnectedStandby("0/1000"));
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.REFUSED)
+        .answers("ap", disconnectedStandby("0/1000"));
     observationScenario.at(252).answers("us", standbyOf("eu", "0/1000"));
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("still replicating to us; checking again");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("still replicating to us; checking again");
 
     observationScenario.at(254).answers("us", disconnectedStandby("0/1000"));
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -269,7 +276,8 @@ class ClusterDiagnoserTest {
     standbysAreCut(499);
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).contains("(for 499 ms; the timeout is 500 ms)");
+    assertThat(diagnosis(observationScenario).evidence())
+        .contains("(for 499 ms; the timeout is 500 ms)");
   }
 
   /** The host name of a removed container no longer resolves. */
@@ -290,7 +298,8 @@ class ClusterDiagnoserTest {
     observationScenario.at(400).answers("us", standbyOf("eu", "0/2000"));
     standbysAreCut(700);
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("a moment ago it was still replicating to us");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("a moment ago it was still replicating to us");
 
     standbysAreCut(901);
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -298,7 +307,11 @@ class ClusterDiagnoserTest {
 
   @Test
   void timeoutCountsFromFirstFailedProbe() {
-    observationScenario.at(0).fails("eu", FailureKind.TIMED_OUT).at(450).fails("eu", FailureKind.TIMED_OUT);
+    observationScenario
+        .at(0)
+        .fails("eu", FailureKind.TIMED_OUT)
+        .at(450)
+        .fails("eu", FailureKind.TIMED_OUT);
     standbysAreCut(501);
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -345,7 +358,8 @@ class ClusterDiagnoserTest {
     standbysAreCut(10_100);
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("no reachable standby was streaming from it");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("no reachable standby was streaming from it");
   }
 
   @Test
@@ -357,7 +371,8 @@ class ClusterDiagnoserTest {
     standbysAreCut(10_100);
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("the failure is confirmed by ap");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("the failure is confirmed by ap");
   }
 
   @Test
@@ -416,7 +431,8 @@ class ClusterDiagnoserTest {
     observationScenario.at(30_030).answers("ap", disconnectedStandby("0/1000"));
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("the failure is confirmed by ap");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("the failure is confirmed by ap");
   }
 
   @Test
@@ -432,26 +448,43 @@ class ClusterDiagnoserTest {
   @Test
   void detachedStandbyIsNotWitness() {
     observationScenario.at(250).fails("eu", FailureKind.REFUSED);
-    observationScenario.at(300).answers("us", detachedStandby("0/1000")).answers("ap", detachedStandby("0/1000"));
+    observationScenario
+        .at(300)
+        .answers("us", detachedStandby("0/1000"))
+        .answers("ap", detachedStandby("0/1000"));
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
   }
 
   @Test
   void resetShortlyAfterServerErrorIsOnlySuspected() {
-    observationScenario.at(250).fails("eu", FailureKind.CONNECTION_LOST).fails("eu", FailureKind.STARTING_UP);
-    observationScenario.at(5_000).fails("eu", FailureKind.STARTING_UP).at(5_100).fails("eu", FailureKind.RESET);
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.CONNECTION_LOST)
+        .fails("eu", FailureKind.STARTING_UP);
+    observationScenario
+        .at(5_000)
+        .fails("eu", FailureKind.STARTING_UP)
+        .at(5_100)
+        .fails("eu", FailureKind.RESET);
     standbysAreCut(5_499);
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("it responded a moment ago, checking again");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("it responded a moment ago, checking again");
 
     observationScenario.at(5_501).fails("eu", FailureKind.RESET);
-    assertThat(kind(observationScenario)).as("beyond the silence limit").isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(kind(observationScenario))
+        .as("beyond the silence limit")
+        .isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
   void refusalShortlyAfterServerErrorIsDead() {
-    observationScenario.at(250).fails("eu", FailureKind.STARTING_UP).at(260).fails("eu", FailureKind.REFUSED);
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.STARTING_UP)
+        .at(260)
+        .fails("eu", FailureKind.REFUSED);
     standbysAreCut(270);
 
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -460,7 +493,10 @@ class ClusterDiagnoserTest {
   /** A server in crash recovery on a busy host may take seconds to say so again. */
   @Test
   void timeoutShortlyAfterServerErrorIsOnlySuspected() {
-    observationScenario.at(250).fails("eu", FailureKind.CONNECTION_LOST).fails("eu", FailureKind.STARTING_UP);
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.CONNECTION_LOST)
+        .fails("eu", FailureKind.STARTING_UP);
     observationScenario
         .at(2_000)
         .fails("eu", FailureKind.STARTING_UP)
@@ -472,13 +508,22 @@ class ClusterDiagnoserTest {
         .endsWith("it returned an error a moment ago, so it may still be running");
 
     observationScenario.at(7_001).fails("eu", FailureKind.TIMED_OUT);
-    assertThat(kind(observationScenario)).as("five seconds after the error").isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(kind(observationScenario))
+        .as("five seconds after the error")
+        .isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
   void serverErrorIsForgottenAfterRecovery() {
-    observationScenario.at(250).fails("eu", FailureKind.STARTING_UP).at(300).answers("eu", primary("0/1000"));
-    observationScenario.at(310).answers("us", standbyOf("eu", "0/1000")).answers("ap", standbyOf("eu", "0/1000"));
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.STARTING_UP)
+        .at(300)
+        .answers("eu", primary("0/1000"));
+    observationScenario
+        .at(310)
+        .answers("us", standbyOf("eu", "0/1000"))
+        .answers("ap", standbyOf("eu", "0/1000"));
     observationScenario.at(320).fails("eu", FailureKind.RESET);
     standbysAreCut(330);
 
@@ -487,10 +532,14 @@ class ClusterDiagnoserTest {
 
   @Test
   void suspectedWhileReceiverIsConnecting() {
-    observationScenario.at(250).fails("eu", FailureKind.REFUSED).answers("ap", disconnectedStandby("0/1000"));
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.REFUSED)
+        .answers("ap", disconnectedStandby("0/1000"));
     observationScenario.at(260).answers("us", connectingStandby("0/1000"));
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("standbys trying to reconnect: us");
+    assertThat(diagnosis(observationScenario).evidence())
+        .endsWith("standbys trying to reconnect: us");
 
     observationScenario.at(262).answers("us", disconnectedStandby("0/1000"));
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -498,7 +547,10 @@ class ClusterDiagnoserTest {
 
   @Test
   void connectingReceiverIsIgnoredAfterTimeout() {
-    observationScenario.at(250).fails("eu", FailureKind.REFUSED).answers("ap", disconnectedStandby("0/1000"));
+    observationScenario
+        .at(250)
+        .fails("eu", FailureKind.REFUSED)
+        .answers("ap", disconnectedStandby("0/1000"));
     observationScenario.at(749).answers("us", connectingStandby("0/1000"));
     assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
 
@@ -512,9 +564,16 @@ class ClusterDiagnoserTest {
     Duration jump = Duration.ofHours(hours);
     Instant message = Instant.EPOCH.plus(jump);
     observationScenario.at(0).answers("us", standbyOf("eu", Duration.ZERO, Instant.EPOCH));
-    observationScenario.at(90).answers("us", standbyOf("eu", Duration.ofMillis(20).minus(jump), message));
-    observationScenario.at(100).fails("eu", FailureKind.TIMED_OUT).fails("ap", FailureKind.TIMED_OUT);
-    observationScenario.at(400).answers("us", standbyOf("eu", Duration.ofMillis(330).minus(jump), message));
+    observationScenario
+        .at(90)
+        .answers("us", standbyOf("eu", Duration.ofMillis(20).minus(jump), message));
+    observationScenario
+        .at(100)
+        .fails("eu", FailureKind.TIMED_OUT)
+        .fails("ap", FailureKind.TIMED_OUT);
+    observationScenario
+        .at(400)
+        .answers("us", standbyOf("eu", Duration.ofMillis(330).minus(jump), message));
     observationScenario.at(599).answers("us", disconnectedStandby("0/1000"));
     assertThat(kind(observationScenario)).as("before the limit").isEqualTo(Kind.PRIMARY_SUSPECTED);
 
@@ -547,7 +606,11 @@ class ClusterDiagnoserTest {
       mode = Mode.EXCLUDE)
   void neverDeadWhenNoStandbyResponds(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
-      observationScenario.at(ms).fails("eu", kind).fails("us", kind).fails("ap", FailureKind.TIMED_OUT);
+      observationScenario
+          .at(ms)
+          .fails("eu", kind)
+          .fails("us", kind)
+          .fails("ap", FailureKind.TIMED_OUT);
       assertThat(kind(observationScenario)).as("after %s ms", ms).isNotEqualTo(Kind.PRIMARY_DEAD);
     }
   }

@@ -12,7 +12,8 @@ import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.junit.jupiter.api.Test;
 
 class ClusterMonitorAgeTest {
-  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us", "ap");
+  private final ObservationScenario observationScenario =
+      ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void freshHealthyClusterNeedsNoReevaluation() {
@@ -59,6 +60,7 @@ class ClusterMonitorAgeTest {
 
   private boolean ages(long ms) {
     observationScenario.at(ms);
-    return ClusterMonitor.needsReevaluation(observationScenario.seen(), observationScenario.nowNanos());
+    return ClusterMonitor.needsReevaluation(
+        observationScenario.seen(), observationScenario.nowNanos());
   }
 }

@@ -10,12 +10,12 @@ import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +185,11 @@ class NodeViewFactoryTest {
 
   private NodeView view(String name, @Nullable NodeView before) {
     return NodeViewFactory.view(
-        observationScenario.seen(), observationScenario.seen(name), positions, before, observationScenario.nowNanos(), observationScenario.now());
+        observationScenario.seen(),
+        observationScenario.seen(name),
+        positions,
+        before,
+        observationScenario.nowNanos(),
+        observationScenario.now());
   }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -13,7 +14,6 @@ import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,7 +51,11 @@ class PrimaryVerifierTest {
         verifier.after(
             seen,
             new Observation(
-                primary, "test", Instant.EPOCH, ObservationScenario.nanos(1), new ProbeResult.Answered(state)));
+                primary,
+                "test",
+                Instant.EPOCH,
+                ObservationScenario.nanos(1),
+                new ProbeResult.Answered(state)));
     return seen.primary().orElseThrow().acceptsWrites();
   }
 
@@ -84,7 +88,9 @@ class PrimaryVerifierTest {
   @Test
   void maintenanceOfTheStandbysAcceptsARestore() {
     assertThat(accepts(1, "7", 2, "0/F00")).isFalse();
-    seen = seen.with(seen.cluster().withNodesInMaintenance(Set.of(seen.others().getFirst().node().id())));
+    seen =
+        seen.with(
+            seen.cluster().withNodesInMaintenance(Set.of(seen.others().getFirst().node().id())));
     assertThat(accepts(1, "7", 2, "0/F00")).isTrue();
   }
 

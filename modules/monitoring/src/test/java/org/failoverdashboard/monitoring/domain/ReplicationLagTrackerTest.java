@@ -3,8 +3,8 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.ObservationScenario;
 import org.junit.jupiter.api.Test;
 
 class ReplicationLagTrackerTest {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class RoundTripEstimatorTest {
-  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us", "ap");
+  private final ObservationScenario observationScenario =
+      ObservationScenario.healthy("eu", "us", "ap");
   private final RoundTripEstimator roundTripEstimator = new RoundTripEstimator();
 
   @Test
@@ -84,7 +85,10 @@ final class RoundTripEstimatorTest {
     learn(0, Duration.ofMillis(80));
 
     assertThat(
-            roundTripEstimator.between(observationScenario.seen("ap").node(), observationScenario.seen("us").node(), observationScenario.nowNanos()))
+            roundTripEstimator.between(
+                observationScenario.seen("ap").node(),
+                observationScenario.seen("us").node(),
+                observationScenario.nowNanos()))
         .isEmpty();
   }
 
@@ -104,15 +108,23 @@ final class RoundTripEstimatorTest {
   }
 
   private Duration patienceOfUs() {
-    return roundTripEstimator.receiverTimeout(observationScenario.seen(), observationScenario.seen("us").node(), observationScenario.nowNanos());
+    return roundTripEstimator.receiverTimeout(
+        observationScenario.seen(),
+        observationScenario.seen("us").node(),
+        observationScenario.nowNanos());
   }
 
   private Optional<Duration> toUsAt(long ms) {
-    return roundTripEstimator.between(observationScenario.seen("eu").node(), observationScenario.seen("us").node(), ObservationScenario.nanos(ms));
+    return roundTripEstimator.between(
+        observationScenario.seen("eu").node(),
+        observationScenario.seen("us").node(),
+        ObservationScenario.nanos(ms));
   }
 
   private void learn(long ms, @Nullable Duration writeLag) {
-    observationScenario.at(ms).answers("eu", primary("0/1000", ServerStates.sender("us", "async", writeLag)));
+    observationScenario
+        .at(ms)
+        .answers("eu", primary("0/1000", ServerStates.sender("us", "async", writeLag)));
     roundTripEstimator.addSamples(observationScenario.seen());
   }
 

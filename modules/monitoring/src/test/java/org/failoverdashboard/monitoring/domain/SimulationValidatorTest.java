@@ -6,6 +6,8 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
@@ -13,8 +15,6 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SimulationValidatorTest {
   /** Cluster orders of n1 and n2, each in a region of its own. */
-  private final FixedInventory inventory = new FixedInventory(ObservationScenario.cluster("n1", "n2"));
+  private final FixedInventory inventory =
+      new FixedInventory(ObservationScenario.cluster("n1", "n2"));
 
   @Test
   void reportsAllViolationsTogether() {
@@ -54,7 +55,8 @@ class SimulationValidatorTest {
     ValidatedSimulation validatedSimulation = read("silence", "region:region-n1", null);
 
     assertThat(validatedSimulation.fault()).isEqualTo(SimulatedFault.SILENCE);
-    assertThat(validatedSimulation.places()).containsExactly(new Place("orders", "n1", null, false));
+    assertThat(validatedSimulation.places())
+        .containsExactly(new Place("orders", "n1", null, false));
   }
 
   @Test

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class WitnessSelectorTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us", "ap");
+  private final ObservationScenario observationScenario =
+      ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void requestsKeepaliveFromIdleStandbysOfUnresponsivePrimary() {
@@ -75,7 +76,10 @@ class WitnessSelectorTest {
   @Test
   void noKeepaliveFromNodeInMaintenance() {
     primaryFallsSilent();
-    observationScenario.at(5_000).answers("us", standbyOf("eu", "0/1000", LONG)).inMaintenance("us");
+    observationScenario
+        .at(5_000)
+        .answers("us", standbyOf("eu", "0/1000", LONG))
+        .inMaintenance("us");
 
     assertThat(worthAsking()).doesNotContain("us");
   }
@@ -84,7 +88,9 @@ class WitnessSelectorTest {
   @Test
   void cascadingStandbyIsNotWitness() {
     ServerState cascaded = standbyOf("the host of us", "0/1000");
-    observationScenario.at(100).answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
+    observationScenario
+        .at(100)
+        .answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
     observationScenario.answers("ap", cascaded);
     observationScenario.at(200).fails("eu", FailureKind.REFUSED);
 
@@ -94,10 +100,15 @@ class WitnessSelectorTest {
   /** For example, their region is partitioned while the primary keeps running. */
   @Test
   void cascadingStandbyIsNotWitnessWhenUpstreamFailsWithPrimary() {
-    observationScenario.at(100).answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
+    observationScenario
+        .at(100)
+        .answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
     observationScenario.answers("ap", standbyOf("the host of us", "0/1000"));
     observationScenario.at(200).answers("eu", primary("0/1000", sender("unknown", "async", null)));
-    observationScenario.at(300).fails("eu", FailureKind.TIMED_OUT).fails("us", FailureKind.TIMED_OUT);
+    observationScenario
+        .at(300)
+        .fails("eu", FailureKind.TIMED_OUT)
+        .fails("us", FailureKind.TIMED_OUT);
     observationScenario.at(400).answers("ap", disconnectedStandby("0/1000"));
 
     assertThat(witnesses()).isEmpty();
@@ -147,7 +158,9 @@ class WitnessSelectorTest {
   }
 
   private List<String> witnesses() {
-    return WitnessSelector.responding(observationScenario.seen()).stream().map(seen -> seen.node().name()).toList();
+    return WitnessSelector.responding(observationScenario.seen()).stream()
+        .map(seen -> seen.node().name())
+        .toList();
   }
 
   private void primaryFallsSilent() {
@@ -155,7 +168,11 @@ class WitnessSelectorTest {
   }
 
   private List<String> worthAsking() {
-    return WitnessSelector.needingKeepalive(observationScenario.seen(), observationScenario.nowNanos()).stream().map(Node::name).toList();
+    return WitnessSelector.needingKeepalive(
+            observationScenario.seen(), observationScenario.nowNanos())
+        .stream()
+        .map(Node::name)
+        .toList();
   }
 
   @Test
@@ -166,7 +183,8 @@ class WitnessSelectorTest {
     assertThat(WitnessSelector.responding(observationScenario.seen())).hasSize(2);
 
     observationScenario.at(15_000).answers("ap", standbyOf("eu", "0/1000", LONG));
-    assertThat(WitnessSelector.responding(observationScenario.seen())).containsExactly(observationScenario.seen("us"));
+    assertThat(WitnessSelector.responding(observationScenario.seen()))
+        .containsExactly(observationScenario.seen("us"));
 
     observationScenario.answers("us", standbyOf("eu", "0/1000", LONG));
     assertThat(WitnessSelector.responding(observationScenario.seen())).hasSize(2);

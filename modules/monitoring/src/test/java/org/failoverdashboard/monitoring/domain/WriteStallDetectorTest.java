@@ -10,6 +10,7 @@ import static org.failoverdashboard.monitoring.ServerStates.synchronousPrimary;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -19,7 +20,6 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 /** Tests the detection of stalled writes, with a stall limit of 3 s and a test write every 5 s. */
@@ -29,7 +29,8 @@ class WriteStallDetectorTest {
       new WriteCheck.Stuck(WriteStallDetector.WAITS_FOR_STANDBYS);
   private static final WriteCheck.Result DONE = new WriteCheck.Accepted(Duration.ofMillis(2));
 
-  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us", "ap");
+  private final ObservationScenario observationScenario =
+      ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void commitsStallWhenStandbysAreMissingForLimit() {
@@ -51,17 +52,21 @@ class WriteStallDetectorTest {
   void rejectedWriteIsRetriedSoon() {
     Policy seldom = Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000);
     answered(10_000).checked("eu", DONE);
-    assertThat(WriteProbe.pause(seldom, observationScenario.seen())).isEqualTo(Duration.ofMinutes(5));
+    assertThat(WriteProbe.pause(seldom, observationScenario.seen()))
+        .isEqualTo(Duration.ofMinutes(5));
 
     observationScenario.checked("eu", new WriteCheck.Refused("53100", "could not extend file"));
-    assertThat(WriteProbe.pause(seldom, observationScenario.seen())).isEqualTo(Duration.ofSeconds(5));
-    assertThat(WriteProbe.pause(Policy.FASTEST, observationScenario.seen())).isEqualTo(Duration.ofSeconds(5));
+    assertThat(WriteProbe.pause(seldom, observationScenario.seen()))
+        .isEqualTo(Duration.ofSeconds(5));
+    assertThat(WriteProbe.pause(Policy.FASTEST, observationScenario.seen()))
+        .isEqualTo(Duration.ofSeconds(5));
   }
 
   /** A standby asks for WAL only when its replay has come to the end of what it has. */
   @Test
   void evidenceExplainsWhyStandbyIsNotStreaming() {
-    ReplayProgress held = new ReplayProgress(true, new Lsn(1), "sessions of clients hold its replay up");
+    ReplayProgress held =
+        new ReplayProgress(true, new Lsn(1), "sessions of clients hold its replay up");
     ServerState standby = recovering(disconnectedStandby("0/1000"), held);
     observationScenario.at(100).answers("eu", lacking()).answers("us", standby);
     observationScenario.at(3_100).answers("eu", lacking());
@@ -109,7 +114,11 @@ class WriteStallDetectorTest {
 
   @Test
   void asynchronousCommitsNeverStallOnStandbys() {
-    observationScenario.at(100).answers("eu", primary("0/1000")).at(9_000).answers("eu", primary("0/1000"));
+    observationScenario
+        .at(100)
+        .answers("eu", primary("0/1000"))
+        .at(9_000)
+        .answers("eu", primary("0/1000"));
 
     assertThat(kind()).isEqualTo(Kind.HEALTHY);
   }
@@ -245,7 +254,9 @@ class WriteStallDetectorTest {
 
   private ObservationScenario answered(long ms) {
     observationScenario.at(ms).answers("eu", primary("0/1000"));
-    return observationScenario.answers("us", standbyOf("eu", "0/1000")).answers("ap", standbyOf("eu", "0/1000"));
+    return observationScenario
+        .answers("us", standbyOf("eu", "0/1000"))
+        .answers("ap", standbyOf("eu", "0/1000"));
   }
 
   private Kind answeredKind(long ms) {

@@ -16,8 +16,8 @@ import java.sql.SQLException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -60,7 +60,9 @@ class ConnectionFailureClassifierTest {
         new SQLException(
             "An I/O error occurred.", "08006", new SocketTimeoutException("Read timed out"));
     assertThat(ConnectionFailureClassifier.of(silent).detail()).isEqualTo("is not responding");
-    assertThat(ConnectionFailureClassifier.of(new SQLException("FATAL: sorry\nmore", "53300")).detail())
+    assertThat(
+            ConnectionFailureClassifier.of(new SQLException("FATAL: sorry\nmore", "53300"))
+                .detail())
         .isEqualTo("FATAL: sorry");
   }
 
@@ -103,7 +105,8 @@ class ConnectionFailureClassifierTest {
 
     assertThat(kind(failure)).isEqualTo(FailureKind.NO_PASSWORD);
     assertThat(kind(failure).meaning()).isEqualTo(FailureKind.Meaning.UNKNOWN);
-    assertThat(ConnectionFailureClassifier.of(failure).detail()).isEqualTo("the file x cannot be read");
+    assertThat(ConnectionFailureClassifier.of(failure).detail())
+        .isEqualTo("the file x cannot be read");
   }
 
   /** All of them have the SQLSTATE of a broken connection. */

@@ -1,13 +1,13 @@
 package org.failoverdashboard.monitoring.internal;
 
-import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /** The inventory of one lab cluster whose first node is the published primary. */
@@ -16,7 +16,9 @@ final class LabInventory extends FixedInventory {
   private volatile ServerTls tls = ServerTls.WHERE_OFFERED;
 
   LabInventory(LabCluster lab, Policy policy) {
-    super(NodeFixtures.cluster(new ClusterId(NodeFixtures.id(lab.name())), lab, policy, lab.nodes().getFirst()));
+    super(
+        NodeFixtures.cluster(
+            new ClusterId(NodeFixtures.id(lab.name())), lab, policy, lab.nodes().getFirst()));
     this.credentials = lab.observer();
   }
 

@@ -11,6 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -27,8 +29,6 @@ import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * A monitored cluster of three real servers that records every diagnosis. Like the supervisor, it
@@ -84,7 +84,8 @@ final class MonitoredLab implements AutoCloseable {
             time);
     monitorRegistry.reconcile();
     monitorRegistry.warm();
-    var _ = timers.scheduleAtFixedRate(monitorRegistry::reevaluate, 250, 250, TimeUnit.MILLISECONDS);
+    var _ =
+        timers.scheduleAtFixedRate(monitorRegistry::reevaluate, 250, 250, TimeUnit.MILLISECONDS);
   }
 
   private static Policy policy(Duration writeProbe, Duration stallLimit) {

@@ -14,6 +14,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -25,8 +27,6 @@ import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -114,7 +114,12 @@ final class MonitoringRoleIT {
     ControlConnections control = new ControlConnections(connector);
     WriteProbe.Write write =
         new JdbcWriteProbeConnection(
-                Policy.FASTEST, connector, new ConnectLimiter(), control, MonitoringRoleIT::start, time)
+                Policy.FASTEST,
+                connector,
+                new ConnectLimiter(),
+                control,
+                MonitoringRoleIT::start,
+                time)
             .write(inventory.cluster().nodes().get(0));
 
     assertThat(write.endedWithin(PATIENCE)).isTrue();
@@ -122,7 +127,8 @@ final class MonitoringRoleIT {
 
     Node asked = inventory.cluster().nodes().get(1);
     JdbcReceiverTimeouts standbys =
-        new JdbcReceiverTimeouts(control, (id, node, timeout) -> Optional.empty(), MonitoringRoleIT::start);
+        new JdbcReceiverTimeouts(
+            control, (id, node, timeout) -> Optional.empty(), MonitoringRoleIT::start);
     assertThat(standbys.timeout(asked)).isNull();
     standbys.timeout(asked, "900000us");
     assertThat(standbys.timeout(asked)).isEqualTo("900000us");

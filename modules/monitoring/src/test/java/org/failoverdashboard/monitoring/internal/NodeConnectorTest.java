@@ -8,12 +8,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.util.UUID;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.junit.jupiter.api.Test;
 
 /** Tests connecting when a node's password file is missing, as after a failed rotation. */

@@ -76,6 +76,11 @@ public record DeclaredCluster(
   /** Returns a form with another policy or pause state. A null node list keeps the nodes. */
   ClusterForm form(PolicyForm otherPolicy, boolean otherPaused, @Nullable List<NodeForm> named) {
     return new ClusterForm(
-        name, otherPolicy, otherPaused, tags, patroni == null ? null : patroni.displayAddress(), named);
+        name,
+        otherPolicy,
+        otherPaused,
+        tags,
+        patroni == null ? null : patroni.displayAddress(),
+        named);
   }
 }

@@ -3,9 +3,9 @@ package org.failoverdashboard.regions.domain;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
-import org.failoverdashboard.regions.api.edits.DiscoveryForm;
-import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.DiscoveryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +59,7 @@ public final class DiscoveryForms {
   }
 
   /**
-   * @throws org.failoverdashboard.common.errors.InvalidInputException when one is not
-   *     host:port
+   * @throws org.failoverdashboard.common.errors.InvalidInputException when one is not host:port
    */
   public static Map<String, HostPort> addresses(DiscoveryForm form) {
     ViolationCollector violationCollector = new ViolationCollector("");
@@ -69,7 +68,8 @@ public final class DiscoveryForms {
         .forEach((name, text) -> {
           HostPort address = NodeValidator.address(text);
           if (address == null) {
-            violationCollector.add("addresses." + name, "must be host:port, such as db2.example.com:5432");
+            violationCollector.add(
+                "addresses." + name, "must be host:port, such as db2.example.com:5432");
           } else {
             addresses.put(name, address);
           }
@@ -123,7 +123,8 @@ public final class DiscoveryForms {
    * Names each node after its application name, its host or a number. Warns about shared
    * application names, because synchronous replication identifies standbys by them.
    */
-  private static List<String> names(String cluster, List<DiscoveredServer> servers, List<String> notes) {
+  private static List<String> names(
+      String cluster, List<DiscoveredServer> servers, List<String> notes) {
     List<String> names = new ArrayList<>();
     for (DiscoveredServer server : servers) {
       String name =
@@ -148,7 +149,8 @@ public final class DiscoveryForms {
   }
 
   /** Returns the first numbered name that is not in use as a node or application name. */
-  private static String numbered(String cluster, List<String> names, List<DiscoveredServer> servers) {
+  private static String numbered(
+      String cluster, List<String> names, List<DiscoveredServer> servers) {
     return IntStream.rangeClosed(1, 2 * servers.size())
         .mapToObj(number -> cluster + "-" + number)
         .filter(one -> !names.contains(one))
@@ -162,7 +164,8 @@ public final class DiscoveryForms {
     return numeric || address.host().equals("localhost") ? "" : address.host().split("\\.", 2)[0];
   }
 
-  private static NodeForm node(DiscoveryForm form, String name, DiscoveredServer server, List<String> notes) {
+  private static NodeForm node(
+      DiscoveryForm form, String name, DiscoveredServer server, List<String> notes) {
     String region = requireNonNullElse(form.regions(), Map.<String, String>of()).get(name);
     if (region == null && form.region() == null) {
       notes.add("Node " + name + " has no region yet. Set region, or add the node under regions.");

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.common.network.HostPort;
 
 /** Validates the consistency of the whole inventory after an edit. */
 final class InventoryConsistencyValidator {

@@ -20,8 +20,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates an inventory document's fields, unique names and single primaries. {@link InventoryConsistencyValidator}
- * validates its references to the rest of the inventory.
+ * Validates an inventory document's fields, unique names and single primaries. {@link
+ * InventoryConsistencyValidator} validates its references to the rest of the inventory.
  */
 final class InventoryDocumentValidator {
   private static final double MOST_NORTH = 90;
@@ -33,13 +33,20 @@ final class InventoryDocumentValidator {
 
   private InventoryDocumentValidator() {}
 
-  static DeclaredInventory read(InventoryForm form, DeclaredInventory stored, ViolationCollector violationCollector) {
+  static DeclaredInventory read(
+      InventoryForm form, DeclaredInventory stored, ViolationCollector violationCollector) {
     FieldValidator fieldValidator = new FieldValidator(violationCollector, "");
-    List<DeclaredRegion> regions = each(fieldValidator, "regions", form.regions(), InventoryDocumentValidator::region);
+    List<DeclaredRegion> regions =
+        each(fieldValidator, "regions", form.regions(), InventoryDocumentValidator::region);
     unique(fieldValidator, "regions", "code", regions.stream().map(DeclaredRegion::code).toList());
     List<DeclaredCluster> clusters =
-        each(fieldValidator, "clusters", form.clusters(), (cluster, at) -> cluster(cluster, stored, at));
-    unique(fieldValidator, "clusters", "name", clusters.stream().map(DeclaredCluster::name).toList());
+        each(
+            fieldValidator,
+            "clusters",
+            form.clusters(),
+            (cluster, at) -> cluster(cluster, stored, at));
+    unique(
+        fieldValidator, "clusters", "name", clusters.stream().map(DeclaredCluster::name).toList());
     return new DeclaredInventory(regions, clusters);
   }
 
@@ -78,10 +85,12 @@ final class InventoryDocumentValidator {
   }
 
   /** Sorts the tags, so that reordering them is not a change. */
-  private static List<String> tags(@Nullable List<@Nullable String> declared, FieldValidator fieldValidator) {
+  private static List<String> tags(
+      @Nullable List<@Nullable String> declared, FieldValidator fieldValidator) {
     List<@Nullable String> given = requireNonNullElse(declared, List.of());
     if (given.size() > MOST_TAGS) {
-      fieldValidator.reject("tags", "must have at most " + MOST_TAGS + " entries, but has " + given.size());
+      fieldValidator.reject(
+          "tags", "must have at most " + MOST_TAGS + " entries, but has " + given.size());
     }
     SortedSet<String> tags = new TreeSet<>();
     for (int i = 0; i < given.size(); i++) {
@@ -94,7 +103,8 @@ final class InventoryDocumentValidator {
     return List.copyOf(tags);
   }
 
-  private static @Nullable PatroniApi patroni(@Nullable String text, FieldValidator fieldValidator) {
+  private static @Nullable PatroniApi patroni(
+      @Nullable String text, FieldValidator fieldValidator) {
     if (text == null || text.isBlank()) {
       return null;
     }
@@ -124,7 +134,8 @@ final class InventoryDocumentValidator {
     }
   }
 
-  private static void unique(FieldValidator fieldValidator, String list, String field, List<String> names) {
+  private static void unique(
+      FieldValidator fieldValidator, String list, String field, List<String> names) {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);

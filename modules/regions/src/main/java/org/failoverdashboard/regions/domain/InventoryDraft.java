@@ -71,14 +71,17 @@ public record InventoryDraft(
 
   private boolean isReachedAnew(SubmittedNode submittedNode) {
     Optional<DeclaredNode> old =
-        before.cluster(submittedNode.cluster().name()).flatMap(known -> known.node(submittedNode.node().name()));
+        before
+            .cluster(submittedNode.cluster().name())
+            .flatMap(known -> known.node(submittedNode.node().name()));
     return old.map(node -> !node.isReachedLike(submittedNode.node())).orElse(true);
   }
 
   /** Returns a copy with {@code settle} applied to every resulting cluster. */
   public InventoryDraft mapClusters(UnaryOperator<DeclaredCluster> settle) {
     List<DeclaredCluster> clusters = after.clusters().stream().map(settle).toList();
-    return new InventoryDraft(before, new DeclaredInventory(after.regions(), clusters), paths, root);
+    return new InventoryDraft(
+        before, new DeclaredInventory(after.regions(), clusters), paths, root);
   }
 
   static Map<String, String> pathsOf(DeclaredInventory declared) {

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
@@ -28,11 +30,9 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplaceRegion;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.regions.domain.DeclaredInventory.Scope;
 import org.jspecify.annotations.Nullable;
 
@@ -124,7 +124,8 @@ public final class InventoryEditPlanner {
   private InventoryDraft createNode(String cluster, NodeForm form) {
     ViolationCollector violationCollector = new ViolationCollector(NODE);
     if (form.name() != null && known.cluster(cluster).node(form.name()).isPresent()) {
-      violationCollector.conflict("name", taken("a node " + form.name() + " in cluster " + cluster));
+      violationCollector.conflict(
+          "name", taken("a node " + form.name() + " in cluster " + cluster));
     }
     return take(within(cluster, form), violationCollector, NODE, KEEP_ALL);
   }
@@ -136,19 +137,23 @@ public final class InventoryEditPlanner {
   }
 
   private InventoryDraft without(DeclaredInventory after) {
-    return checked(new InventoryDraft(known.inventory(), after, Map.of(), ""), new ViolationCollector(""));
+    return checked(
+        new InventoryDraft(known.inventory(), after, Map.of(), ""), new ViolationCollector(""));
   }
 
   private InventoryDraft take(InventoryForm form, String root, Scope scope) {
     return take(form, new ViolationCollector(root), root, scope);
   }
 
-  private InventoryDraft take(InventoryForm form, ViolationCollector violationCollector, String root, Scope scope) {
+  private InventoryDraft take(
+      InventoryForm form, ViolationCollector violationCollector, String root, Scope scope) {
     DeclaredInventory declared =
-        InventoryDocumentValidator.read(withPlaces(withPatroni(form)), known.inventory(), violationCollector);
+        InventoryDocumentValidator.read(
+            withPlaces(withPatroni(form)), known.inventory(), violationCollector);
     violationCollector.throwIfWrong();
     DeclaredInventory after = known.inventory().merged(declared, scope);
-    InventoryDraft draft = new InventoryDraft(known.inventory(), after, InventoryDraft.pathsOf(declared), root);
+    InventoryDraft draft =
+        new InventoryDraft(known.inventory(), after, InventoryDraft.pathsOf(declared), root);
     return checked(draft, violationCollector);
   }
 
@@ -204,7 +209,8 @@ public final class InventoryEditPlanner {
         .filter(Objects::nonNull);
   }
 
-  private static InventoryDraft checked(InventoryDraft draft, ViolationCollector violationCollector) {
+  private static InventoryDraft checked(
+      InventoryDraft draft, ViolationCollector violationCollector) {
     new InventoryConsistencyValidator(draft, violationCollector).run();
     violationCollector.throwIfAny();
     return draft;

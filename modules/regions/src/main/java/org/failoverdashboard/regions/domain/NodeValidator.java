@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /** Validates one node of an inventory document. */
@@ -65,16 +65,19 @@ final class NodeValidator {
     return fieldValidator.matching(field, value, HOST, HOST_RULE).toLowerCase(Locale.ROOT);
   }
 
-  private static int port(FieldValidator fieldValidator, String field, @Nullable Integer value, int otherwise) {
+  private static int port(
+      FieldValidator fieldValidator, String field, @Nullable Integer value, int otherwise) {
     return fieldValidator.within(field, value, 1, LAST_PORT, otherwise);
   }
 
-  private static @Nullable String otherHost(FieldValidator fieldValidator, @Nullable String value, String host) {
+  private static @Nullable String otherHost(
+      FieldValidator fieldValidator, @Nullable String value, String host) {
     String other = value == null ? host : host(fieldValidator, "replication_host", value);
     return other.equals(host) ? null : other;
   }
 
-  private static @Nullable Integer otherPort(FieldValidator fieldValidator, @Nullable Integer value, int port) {
+  private static @Nullable Integer otherPort(
+      FieldValidator fieldValidator, @Nullable Integer value, int port) {
     int other = port(fieldValidator, "replication_port", value, port);
     return other == port ? null : other;
   }

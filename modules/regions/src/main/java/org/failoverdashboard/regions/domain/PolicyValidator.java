@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.failoverdashboard.regions.api.policy.DailyWindow;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +28,7 @@ public final class PolicyValidator {
   /**
    * Applies the declared fields to a policy.
    *
-   * @throws org.failoverdashboard.common.errors.InvalidInputException listing every invalid
-   *     field
+   * @throws org.failoverdashboard.common.errors.InvalidInputException listing every invalid field
    */
   public static Policy changed(Policy otherwise, PolicyForm form) {
     ViolationCollector violationCollector = new ViolationCollector("");
@@ -38,7 +37,8 @@ public final class PolicyValidator {
     return changed;
   }
 
-  static Policy read(@Nullable PolicyForm declared, Policy standard, FieldValidator fieldValidator) {
+  static Policy read(
+      @Nullable PolicyForm declared, Policy standard, FieldValidator fieldValidator) {
     PolicyForm form = requireNonNullElse(declared, PolicyForm.EMPTY);
     for (PolicyField field : PolicyField.values()) {
       Object value = field.of(form);
@@ -101,7 +101,8 @@ public final class PolicyValidator {
               "must be never, ask, or a daily UTC window of at least 10 minutes, such"
                   + " as 02:00-04:00, was "
                   + value);
-      default -> !(value instanceof Number number) || within(fieldValidator, field, number.longValue());
+      default ->
+          !(value instanceof Number number) || within(fieldValidator, field, number.longValue());
     };
   }
 
@@ -112,11 +113,13 @@ public final class PolicyValidator {
 
   private static void homeIsKnown(FieldValidator fieldValidator, Policy policy) {
     if (!policy.home().equals("never") && policy.regionOrder().isEmpty()) {
-      fieldValidator.reject("home", "needs region_order, whose first entry is the preferred region");
+      fieldValidator.reject(
+          "home", "needs region_order, whose first entry is the preferred region");
     }
   }
 
-  private static boolean right(FieldValidator fieldValidator, PolicyField field, boolean right, String reason) {
+  private static boolean right(
+      FieldValidator fieldValidator, PolicyField field, boolean right, String reason) {
     if (!right) {
       fieldValidator.reject(field.key(), reason);
     }
@@ -125,7 +128,8 @@ public final class PolicyValidator {
 
   private static boolean within(FieldValidator fieldValidator, PolicyField field, long value) {
     long otherwise = field.minimum() - 1;
-    return fieldValidator.within(field.key(), value, field.minimum(), field.maximum(), otherwise) != otherwise;
+    return fieldValidator.within(field.key(), value, field.minimum(), field.maximum(), otherwise)
+        != otherwise;
   }
 
   private static void silenceOutlastsProbes(FieldValidator fieldValidator, Policy policy) {

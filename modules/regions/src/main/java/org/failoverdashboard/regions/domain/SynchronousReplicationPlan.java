@@ -3,8 +3,8 @@ package org.failoverdashboard.regions.domain;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 
 /**
  * The changes that enable synchronous replication on all nodes of a cluster.
@@ -14,7 +14,8 @@ import org.failoverdashboard.common.postgres.QuorumStandbyNames;
  * @param names the {@code synchronous_standby_names} for every server
  * @param streaming how many listed standbys must be streaming before the primary is changed
  */
-public record SynchronousReplicationPlan(String primary, List<String> renamed, String names, int streaming) {
+public record SynchronousReplicationPlan(
+    String primary, List<String> renamed, String names, int streaming) {
   /**
    * The current state of a server.
    *
@@ -59,7 +60,8 @@ public record SynchronousReplicationPlan(String primary, List<String> renamed, S
             .filter(server -> !server.facts().ownName().equals(server.node()))
             .map(Server::node)
             .toList();
-    return new SynchronousReplicationPlan(primary.node(), renamed, names, QuorumStandbyNames.FEWEST_STANDBYS);
+    return new SynchronousReplicationPlan(
+        primary.node(), renamed, names, QuorumStandbyNames.FEWEST_STANDBYS);
   }
 
   /** Explains how to revert if too few nodes remain to update an earlier list. */
@@ -80,7 +82,9 @@ public record SynchronousReplicationPlan(String primary, List<String> renamed, S
    * @param wanted the new value
    */
   public static void requireReplaceable(String node, String now, String wanted) {
-    if (!now.isBlank() && QuorumStandbyNames.nodes(now).isEmpty() && !words(now).equals(words(wanted))) {
+    if (!now.isBlank()
+        && QuorumStandbyNames.nodes(now).isEmpty()
+        && !words(now).equals(words(wanted))) {
       throw refused(
           "%s already has synchronous_standby_names = '%s', which was not changed. Reset it first, then try again."
               .formatted(node, now));

@@ -57,7 +57,10 @@ public final class TopologyWalker {
    * @param keys the valid keys for address overrides
    */
   public record Result(
-      String systemIdentifier, List<DiscoveredServer> servers, List<String> notes, List<String> keys) {}
+      String systemIdentifier,
+      List<DiscoveredServer> servers,
+      List<String> notes,
+      List<String> keys) {}
 
   /**
    * A candidate address of another server.
@@ -154,7 +157,9 @@ public final class TopologyWalker {
         leads.addFirst(new CandidateAddress(null, sender, sender.host()));
       }
     }
-    facts.standbys().forEach(standby -> leadTo(standby, facts.standbys(), candidateAddress.address().port()));
+    facts
+        .standbys()
+        .forEach(standby -> leadTo(standby, facts.standbys(), candidateAddress.address().port()));
   }
 
   /** Handles a candidate address that leads to a known server, which may still lack a name. */
@@ -180,7 +185,8 @@ public final class TopologyWalker {
     String name = candidateAddress.name();
     String who = name == null ? "The server" : "Standby " + name;
     String note =
-        "%s was not found at %s: %s.".formatted(who, candidateAddress.address(), reason) + advice(candidateAddress.key());
+        "%s was not found at %s: %s.".formatted(who, candidateAddress.address(), reason)
+            + advice(candidateAddress.key());
     if (name != null) {
       missing.add(new Missing(name, note));
       return;

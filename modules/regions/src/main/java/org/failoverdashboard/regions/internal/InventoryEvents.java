@@ -6,6 +6,10 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
 import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
@@ -13,10 +17,6 @@ import org.failoverdashboard.regions.api.edits.InventoryChange.What;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.common.time.IdGenerator;
 
 /** Converts inventory changes to history events. */
 @Dependent
@@ -44,7 +44,8 @@ class InventoryEvents {
   private record EventDescription(String type, String reason) {}
 
   /** Pause and maintenance have their own event types and carry the user's reason. */
-  private static EventDescription describe(InventoryEdit edit, InventoryChange change, Actor actor) {
+  private static EventDescription describe(
+      InventoryEdit edit, InventoryChange change, Actor actor) {
     if (edit instanceof Pause pause) {
       String type = pause.paused() ? "cluster.paused" : "cluster.resumed";
       return new EventDescription(type, ReasonValidator.stripped(pause.reason()));
@@ -64,7 +65,8 @@ class InventoryEvents {
         actor.name() + " " + action + " " + what + " " + change.name() + ".");
   }
 
-  private DomainEvent event(InventoryChange change, EventDescription eventDescription, Actor actor, Instant now) {
+  private DomainEvent event(
+      InventoryChange change, EventDescription eventDescription, Actor actor, Instant now) {
     return new DomainEvent(
         idGenerator.next(),
         stream(change),

@@ -8,16 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
 import org.failoverdashboard.regions.domain.InventoryDraft;
-import org.failoverdashboard.regions.domain.VersionedInventory;
 import org.failoverdashboard.regions.domain.PasswordSource;
+import org.failoverdashboard.regions.domain.VersionedInventory;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 
@@ -166,7 +166,8 @@ final class InventoryRows {
     row.take(node);
     switch (node.secret()) {
       case PasswordSource.Reference(String text) -> row.takeReference(text);
-      case PasswordSource.Plain(String password) -> row.takeEncrypted(secretCipher.encrypt(row.id(), password));
+      case PasswordSource.Plain(String password) ->
+          row.takeEncrypted(secretCipher.encrypt(row.id(), password));
       case PasswordSource.Stored() -> {}
     }
   }

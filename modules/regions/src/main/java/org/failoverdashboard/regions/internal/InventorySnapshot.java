@@ -87,7 +87,9 @@ record InventorySnapshot(
   }
 
   private static Cluster newest(Cluster read, @Nullable Cluster old) {
-    return old != null && old.term() > read.term() ? read.withTerm(old.term(), old.primary()) : read;
+    return old != null && old.term() > read.term()
+        ? read.withTerm(old.term(), old.primary())
+        : read;
   }
 
   InventorySnapshot published(ClusterId id, long term, NodeId primary) {
@@ -124,7 +126,8 @@ record InventorySnapshot(
             .toList());
   }
 
-  private static DeclaredNode declared(Node node, boolean primary, Map<NodeId, StoredNodeCredentials> all) {
+  private static DeclaredNode declared(
+      Node node, boolean primary, Map<NodeId, StoredNodeCredentials> all) {
     StoredNodeCredentials access = all.get(node.id());
     if (access == null) {
       throw new IllegalStateException(

@@ -8,28 +8,28 @@ import jakarta.transaction.Transactional;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Suspension;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.domain.InventoryEditPlanner;
-import org.failoverdashboard.regions.domain.SuspensionExpiry;
 import org.failoverdashboard.regions.domain.PasswordSource;
+import org.failoverdashboard.regions.domain.SuspensionExpiry;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
@@ -170,8 +170,8 @@ public class InventoryStore implements MemoryInventory.Source {
     }
     if (edit instanceof Maintenance maintenance) {
       rows.node(maintenance.cluster(), maintenance.node())
-          .ifPresent(
-              row -> row.maintainedBy(suspension(actor, now, maintenance.reason(), maintenance.until())));
+          .ifPresent(row ->
+              row.maintainedBy(suspension(actor, now, maintenance.reason(), maintenance.until())));
     }
   }
 

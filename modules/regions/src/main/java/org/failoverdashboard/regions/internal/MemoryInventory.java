@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -12,8 +14,6 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.network.ServerTls;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +111,8 @@ final class MemoryInventory implements Inventory {
       try {
         readIfAnother();
       } catch (RuntimeException unreadable) {
-        String reason = "The control database is unavailable: " + ExceptionCauses.rootMessage(unreadable);
+        String reason =
+            "The control database is unavailable: " + ExceptionCauses.rootMessage(unreadable);
         LOG.log(System.Logger.Level.DEBUG, reason, unreadable);
         database.reportUnavailable(reason);
       }

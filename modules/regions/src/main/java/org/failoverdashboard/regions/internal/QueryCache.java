@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.failoverdashboard.common.SingletonBean;
-import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 
 /**
  * Caches the results of frequent inventory queries for a few seconds.

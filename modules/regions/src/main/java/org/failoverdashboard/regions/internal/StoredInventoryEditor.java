@@ -11,11 +11,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
@@ -23,7 +24,6 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
 import org.failoverdashboard.regions.domain.InventoryDraft;
@@ -61,7 +61,8 @@ public class StoredInventoryEditor implements InventoryEditor {
         REGIONS,
         () ->
             withDatabase(store::read).regions().stream()
-                .map(region -> new VersionedForm<>(DeclaredRegion.of(region).toForm(), region.version()))
+                .map(region ->
+                    new VersionedForm<>(DeclaredRegion.of(region).toForm(), region.version()))
                 .toList());
   }
 
@@ -119,7 +120,8 @@ public class StoredInventoryEditor implements InventoryEditor {
    * other clusters.
    */
   void endExpiredSuspensions() {
-    List<InventoryEdit> ended = withDatabase(() -> store.endExpiredSuspensions(Actor.rule("time-is-over")));
+    List<InventoryEdit> ended =
+        withDatabase(() -> store.endExpiredSuspensions(Actor.rule("time-is-over")));
     cache.invalidate();
     inventory.refresh();
     for (InventoryEdit end : ended) {

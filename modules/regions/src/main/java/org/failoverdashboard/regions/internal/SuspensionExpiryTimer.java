@@ -13,8 +13,8 @@ import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
 import jakarta.inject.Inject;
 import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.domain.SuspensionExpiry;
 
 /** Ends expired pauses and maintenance periods. It runs on every instance. */

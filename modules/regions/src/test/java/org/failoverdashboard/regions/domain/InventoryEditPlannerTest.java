@@ -8,6 +8,8 @@ import static org.failoverdashboard.regions.domain.Inventories.region;
 
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
@@ -17,8 +19,6 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
@@ -187,7 +187,8 @@ class InventoryEditPlannerTest {
         orders().clusterVersions());
   }
 
-  private static InventoryDraft draft(VersionedInventory known, String host, @Nullable String password) {
+  private static InventoryDraft draft(
+      VersionedInventory known, String host, @Nullable String password) {
     return InventoryEditPlanner.draft(
         new InventoryEdit.ReplaceNode("orders", "n2", 7, n2(host, password)), known);
   }
@@ -319,7 +320,8 @@ class InventoryEditPlannerTest {
                     List.of(node("n1", "primary", "db1"), node("n2", "standby", "db9")))));
     assertThat(draft(new InventoryEdit.Import(form, false)).changedConnections())
         .singleElement()
-        .satisfies(submittedNode -> assertThat(submittedNode.path()).isEqualTo("clusters[0].nodes[1]."));
+        .satisfies(
+            submittedNode -> assertThat(submittedNode.path()).isEqualTo("clusters[0].nodes[1]."));
   }
 
   private static ClusterForm patroni(@Nullable String where) {

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,8 @@ class SuspensionExpiryTest {
 
   @Test
   void descriptionIncludesExpiry() {
-    assertThat(Suspension.describe(said(END))).isEqualTo(" (ann, until 20 Dec 18:40 UTC: new kernel)");
+    assertThat(Suspension.describe(said(END)))
+        .isEqualTo(" (ann, until 20 Dec 18:40 UTC: new kernel)");
     assertThat(Suspension.describe(said(null))).isEqualTo(" (ann: new kernel)");
   }
 

@@ -26,7 +26,8 @@ class TagsTest {
   private static VersionedInventory tagged(List<String> tags) {
     InventoryForm orders = Inventories.ordersForm();
     DeclaredInventory inventory =
-        InventoryEditPlanner.draft(new InventoryEdit.Import(orders, false), Inventories.empty()).after();
+        InventoryEditPlanner.draft(new InventoryEdit.Import(orders, false), Inventories.empty())
+            .after();
     VersionedInventory untagged =
         new VersionedInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
     DeclaredInventory after = InventoryEditPlanner.draft(importing(tags), untagged).after();
@@ -53,13 +54,17 @@ class TagsTest {
 
   @Test
   void inAnotherOrderAreTheSame() {
-    assertThat(InventoryEditPlanner.draft(importing(SORTED.reversed()), known).changesAnything()).isFalse();
+    assertThat(InventoryEditPlanner.draft(importing(SORTED.reversed()), known).changesAnything())
+        .isFalse();
   }
 
   @Test
   void areExportedAndImportedAgain() {
     InventoryForm exported = known.inventory().toForm();
-    assertThat(InventoryEditPlanner.draft(new InventoryEdit.Import(exported, true), Inventories.empty()).after())
+    assertThat(
+            InventoryEditPlanner.draft(
+                    new InventoryEdit.Import(exported, true), Inventories.empty())
+                .after())
         .isEqualTo(known.inventory());
   }
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 class TimingProfileTest {
   private static Policy read(PolicyForm form, DeclaredInventory stored) {
     var document = new InventoryForm(null, List.of(new ClusterForm("new", form, null, null, null)));
-    return InventoryDocumentValidator.read(document, stored, new ViolationCollector("")).clusters().getFirst().policy();
+    return InventoryDocumentValidator.read(document, stored, new ViolationCollector(""))
+        .clusters()
+        .getFirst()
+        .policy();
   }
 
   private static Policy ofNewCluster(PolicyForm form) {
@@ -51,7 +54,9 @@ class TimingProfileTest {
     var cluster = new ClusterForm("new", PolicyForm.of(Policy.FASTEST), null, null, null);
     DeclaredInventory stored =
         InventoryDocumentValidator.read(
-            new InventoryForm(null, List.of(cluster)), orders().inventory(), new ViolationCollector(""));
+            new InventoryForm(null, List.of(cluster)),
+            orders().inventory(),
+            new ViolationCollector(""));
     assertThat(read(PolicyForm.EMPTY, stored)).isEqualTo(Policy.FASTEST);
   }
 

@@ -7,14 +7,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.failoverdashboard.regions.domain.TopologyWalker.Answer;
 import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
-import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -116,7 +116,9 @@ class TopologyWalkerTest {
     var found = from(S, Map.of("10.0.0.1", second));
 
     assertThat(found.notes()).isEmpty();
-    assertThat(found.servers()).extracting(DiscoveredServer::name).containsExactlyInAnyOrder("p", "s", "t");
+    assertThat(found.servers())
+        .extracting(DiscoveredServer::name)
+        .containsExactlyInAnyOrder("p", "s", "t");
 
     servers.remove(P);
     assertThat(from(S, Map.of("10.0.0.1", second)).notes())
@@ -362,7 +364,8 @@ class TopologyWalkerTest {
         .asString()
         .endsWith("IPv4 address. Specify its address under addresses: fd00::2=HOST:PORT");
     assertThat(from(P, Map.of("fd00::2", S)).servers())
-        .containsExactly(new DiscoveredServer("p", P, null, true), new DiscoveredServer("s", S, null, false));
+        .containsExactly(
+            new DiscoveredServer("p", P, null, true), new DiscoveredServer("s", S, null, false));
   }
 
   private static DiscoveredCluster proposal(DiscoveryForm form, TopologyWalker.Result found) {

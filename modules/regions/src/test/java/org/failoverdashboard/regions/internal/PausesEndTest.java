@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.Test;
 
 /** Whoever decides about a cluster hears of the end of its pause, and cannot hold it up. */

@@ -1,8 +1,8 @@
 package org.failoverdashboard.bench;
 
 import java.util.List;
-import org.failoverdashboard.bench.failover.FailoverBench;
 import org.failoverdashboard.bench.failover.BaselineFailoverBench;
+import org.failoverdashboard.bench.failover.FailoverBench;
 import org.failoverdashboard.bench.failover.RegionBench;
 import org.failoverdashboard.bench.history.HistoryBench;
 import org.failoverdashboard.bench.live.AccessBench;

@@ -90,7 +90,9 @@ class AsynchronousIT {
     lab.await("it is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
     long fenced = lab.time.nanoTime();
     lab.pauseShortly(Duration.ofSeconds(2));
-    assertThat(lab.splitBrainDetector.since(old, fenced)).as("acknowledged after the fence").isEmpty();
+    assertThat(lab.splitBrainDetector.since(old, fenced))
+        .as("acknowledged after the fence")
+        .isEmpty();
     lab.assertPrimary(fresh);
   }
 
@@ -104,7 +106,9 @@ class AsynchronousIT {
     lab.await("an operator is asked", () -> !lab.told("incident.blocked").isEmpty());
     long asked = lab.time.nanoTime();
     lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.splitBrainDetector.since(primary, asked)).as("served its local clients").isNotEmpty();
+    assertThat(lab.splitBrainDetector.since(primary, asked))
+        .as("served its local clients")
+        .isNotEmpty();
     lab.assertPrimary(primary);
   }
 }

@@ -46,7 +46,11 @@ final class ChildInstance implements AutoCloseable {
       return new ChildInstance(
           settings.name(),
           ChildProcess.start(
-              new ProcessUser.CurrentOsUser(), command, Map.of(), Path.of("").toAbsolutePath(), log),
+              new ProcessUser.CurrentOsUser(),
+              command,
+              Map.of(),
+              Path.of("").toAbsolutePath(),
+              log),
           log,
           network);
     } catch (IOException failure) {

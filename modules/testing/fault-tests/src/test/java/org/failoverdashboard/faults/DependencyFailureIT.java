@@ -8,12 +8,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +49,8 @@ class DependencyFailureIT {
     }
 
     private static void links(FaultLab lab, LinkFault fault) {
-      lab.seats().forEach(inProcessInstance -> inProcessInstance.network().toControl().fault(fault));
+      lab.seats()
+          .forEach(inProcessInstance -> inProcessInstance.network().toControl().fault(fault));
     }
   }
 
@@ -67,7 +68,9 @@ class DependencyFailureIT {
 
     lab.await(
         "monitoring goes on",
-        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_DEAD));
+        () ->
+            lab.seats().stream()
+                .allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_DEAD));
     for (int i = 0; i < 30; i++) {
       lab.assertNobodyWasPromoted(standbys);
       lab.pauseShortly(Duration.ofMillis(100));
@@ -88,7 +91,8 @@ class DependencyFailureIT {
       Trouble trouble, FaultLab lab) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance leader = lab.leader();
-    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, leader.name(), FailoverBreakpoint.Moment.PROMOTE)) {
+    try (FailoverBreakpoint failoverBreakpoint =
+        new FailoverBreakpoint(lab.room, leader.name(), FailoverBreakpoint.Moment.PROMOTE)) {
       String target = lab.standbys().getFirst().name();
       leader
           .observer()
@@ -169,7 +173,9 @@ class DependencyFailureIT {
     trouble.end(lab);
     lab.await(
         "every observer shares again",
-        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.observer().shares()));
+        () ->
+            lab.seats().stream()
+                .allMatch(inProcessInstance -> inProcessInstance.observer().shares()));
   }
 
   @ParameterizedTest
@@ -182,7 +188,9 @@ class DependencyFailureIT {
     leader.time().jump(Duration.ofHours(hours));
 
     lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.seats()).allSatisfy(inProcessInstance -> assertThat(inProcessInstance.says()).isEqualTo(Kind.HEALTHY));
+    assertThat(lab.seats())
+        .allSatisfy(
+            inProcessInstance -> assertThat(inProcessInstance.says()).isEqualTo(Kind.HEALTHY));
     assertThat(lab.leader()).isEqualTo(leader);
     old.server().killHost();
     lab.awaitFailoverFrom(old);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,8 @@ class DyingCandidateIT extends DedicatedLab {
     long term = lab.term();
     int timeline = lab.timeline(old);
     LabNode chosen;
-    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
+    try (FailoverBreakpoint failoverBreakpoint =
+        new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
       old.server().killHost();
       lab.await("somebody is chosen", failoverBreakpoint::reached);
       chosen = lab.cluster.node(failoverBreakpoint.node());
@@ -106,7 +107,8 @@ class DyingCandidateIT extends DedicatedLab {
   private LabNode promotedAndDead() {
     LabNode old = lab.primary();
     LabNode chosen;
-    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", Moment.PUBLISH)) {
+    try (FailoverBreakpoint failoverBreakpoint =
+        new FailoverBreakpoint(lab.room, "one", Moment.PUBLISH)) {
       old.server().killHost();
       lab.await("somebody is promoted", failoverBreakpoint::reached);
       chosen = promoted();

@@ -74,7 +74,8 @@ class DyingLeaderIT extends DedicatedLab {
       handoverFixture.dieWithoutHeir();
 
       InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-      try (InProcessInstance _ = new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
+      try (InProcessInstance _ =
+          new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
         before.assertOnce();
       }
     }
@@ -91,7 +92,8 @@ class DyingLeaderIT extends DedicatedLab {
       before.primary().server().start();
 
       InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-      try (InProcessInstance _ = new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
+      try (InProcessInstance _ =
+          new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
         before.assertNever();
       }
     }
@@ -149,7 +151,8 @@ class DyingLeaderIT extends DedicatedLab {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance one = lab.seats().getFirst();
     InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-    try (InProcessInstance two = new InProcessInstance(lab.settings("other", network), network, FaultLab.CLUSTER)) {
+    try (InProcessInstance two =
+        new InProcessInstance(lab.settings("other", network), network, FaultLab.CLUSTER)) {
       lab.await("both see it", () -> two.sees() && two.says() == one.says());
       // Both hold what they believe to be a lease: the first one is not asked again.
       one.observer().standsAside(true);

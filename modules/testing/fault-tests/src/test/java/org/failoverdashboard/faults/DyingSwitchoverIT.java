@@ -6,13 +6,13 @@ import static org.failoverdashboard.lab.network.LinkFault.SILENT;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -117,12 +117,14 @@ class DyingSwitchoverIT extends DedicatedLab {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance heir = lab.seats().getFirst();
     InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-    try (InProcessInstance leaving = new InProcessInstance(lab.settings("leaving", network), network, FaultLab.CLUSTER)) {
+    try (InProcessInstance leaving =
+        new InProcessInstance(lab.settings("leaving", network), network, FaultLab.CLUSTER)) {
       lab.await("it sees them", () -> leaving.sees() && leaving.says() == heir.says());
       heir.observer().standsAside(true);
       lab.room.expireLease();
       lab.await("it leads", () -> lab.room.leader().equals("leaving"));
-      try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "leaving", Moment.QUIESCE)) {
+      try (FailoverBreakpoint failoverBreakpoint =
+          new FailoverBreakpoint(lab.room, "leaving", Moment.QUIESCE)) {
         order(heir);
         lab.await("it is about to take the writers away", failoverBreakpoint::reached);
         before.primary().replicationProxy().fault(lab.standbys().getFirst().name(), SILENT);
@@ -137,7 +139,8 @@ class DyingSwitchoverIT extends DedicatedLab {
     before.assertNever();
   }
 
-  private void leaderLost(Moment moment, Consumer<LeaderHandoverFixture> death, Consumer<FailoverAssertions> expected) {
+  private void leaderLost(
+      Moment moment, Consumer<LeaderHandoverFixture> death, Consumer<FailoverAssertions> expected) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
       order(handoverFixture.heir());

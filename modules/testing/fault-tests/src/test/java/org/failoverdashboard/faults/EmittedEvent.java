@@ -11,7 +11,8 @@ record EmittedEvent(String type, String actor, String reason, String payload) {
   private static final String MARK = "told\t";
 
   static EmittedEvent of(DomainEvent event) {
-    return new EmittedEvent(event.type(), event.actor().name(), event.reason(), event.payload().toString());
+    return new EmittedEvent(
+        event.type(), event.actor().name(), event.reason(), event.payload().toString());
   }
 
   /** One line for the log of a process. */

@@ -8,16 +8,16 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
-import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.junit.jupiter.api.Tag;
@@ -143,7 +143,8 @@ class EvacuationAndFailbackIT {
   }
 
   private static UUID order(RegionMoveService moving, Kind kind, LabNode home) {
-    RegionMoveService.Request request = new RegionMoveService.Request(kind, home.region(), false, "new racks");
+    RegionMoveService.Request request =
+        new RegionMoveService.Request(kind, home.region(), false, "new racks");
     return moving.begin(request, ANN, Set.of("ann"), null);
   }
 

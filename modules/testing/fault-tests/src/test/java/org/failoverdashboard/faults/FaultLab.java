@@ -14,22 +14,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,9 +193,15 @@ final class FaultLab implements AutoCloseable {
 
   InProcessInstance leader() {
     await(
-        "somebody leads", () -> seats.stream().anyMatch(inProcessInstance -> inProcessInstance.name().equals(room.leader())));
+        "somebody leads",
+        () ->
+            seats.stream()
+                .anyMatch(inProcessInstance -> inProcessInstance.name().equals(room.leader())));
     String name = room.leader();
-    return seats.stream().filter(inProcessInstance -> inProcessInstance.name().equals(name)).findFirst().orElseThrow();
+    return seats.stream()
+        .filter(inProcessInstance -> inProcessInstance.name().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** The published primary. */
@@ -243,7 +249,8 @@ final class FaultLab implements AutoCloseable {
 
   /** A column of a node's row in the inventory, as an operator sets it. */
   void declare(LabNode node, String column, Object value) {
-    room.execute("update node set " + column + " = ? where id = ?", value, NodeFixtures.id(node.name()));
+    room.execute(
+        "update node set " + column + " = ? where id = ?", value, NodeFixtures.id(node.name()));
     refresh();
   }
 
@@ -435,13 +442,21 @@ final class FaultLab implements AutoCloseable {
             .map(inProcessInstance ->
                 inProcessInstance.name()
                     + (inProcessInstance.sees()
-                        ? " (term " + inProcessInstance.view().term() + "): " + inProcessInstance.diagnosis()
+                        ? " (term "
+                            + inProcessInstance.view().term()
+                            + "): "
+                            + inProcessInstance.diagnosis()
                         : " sees nothing"));
     Stream<String> events =
         seats.stream()
             .flatMap(inProcessInstance ->
                 inProcessInstance.told().stream()
-                    .map(emittedEvent -> inProcessInstance.name() + " told " + emittedEvent.type() + ": " + emittedEvent.reason()));
+                    .map(emittedEvent ->
+                        inProcessInstance.name()
+                            + " told "
+                            + emittedEvent.type()
+                            + ": "
+                            + emittedEvent.reason()));
     Stream<String> nodes =
         cluster.nodes().stream()
             .map(node ->

@@ -38,7 +38,9 @@ class FormerPrimaryReturnIT {
       lab.await("it is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
       assertThat(lab.told("node.rejoin_ended")).isEmpty();
       lab.nothingHappensFor(Duration.ofSeconds(1));
-      assertThat(lab.splitBrainDetector.since(old, replaced)).as("acknowledged after its return").isEmpty();
+      assertThat(lab.splitBrainDetector.since(old, replaced))
+          .as("acknowledged after its return")
+          .isEmpty();
 
       lab.hosts().open();
 

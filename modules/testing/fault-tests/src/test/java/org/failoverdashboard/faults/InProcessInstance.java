@@ -16,7 +16,8 @@ final class InProcessInstance implements AutoCloseable {
   InProcessInstance(LabInstanceSettings settings, InstanceNetwork network, String cluster) {
     this.network = network;
     this.cluster = cluster;
-    this.labInstance = new LabInstance(settings, time, event -> told.add(EmittedEvent.of(event))).start();
+    this.labInstance =
+        new LabInstance(settings, time, event -> told.add(EmittedEvent.of(event))).start();
   }
 
   String name() {

@@ -3,12 +3,12 @@ package org.failoverdashboard.faults;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.Time;
 
 /** The fault proxies between one instance and the nodes and control database. */
 final class InstanceNetwork implements AutoCloseable {

@@ -23,7 +23,8 @@ final class InstanceProcess {
               System.out.flush();
             })) {
       labInstance.start();
-      while (!labInstance.sees(FaultLab.CLUSTER) || !labInstance.knowsWhatIsHeld(FaultLab.CLUSTER)) {
+      while (!labInstance.sees(FaultLab.CLUSTER)
+          || !labInstance.knowsWhatIsHeld(FaultLab.CLUSTER)) {
         Thread.sleep(20);
       }
       System.out.println(READY);

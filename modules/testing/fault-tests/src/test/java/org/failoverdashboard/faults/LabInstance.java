@@ -8,10 +8,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.failoverdashboard.failover.api.PredictionService;
-import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.FailoverAssembly;
 import org.failoverdashboard.fixtures.PlaintextCipher;
@@ -23,12 +27,8 @@ import org.failoverdashboard.monitoring.domain.StateChangeEvents;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +97,8 @@ final class LabInstance implements AutoCloseable {
     if (sharing != null) {
       sharing.start();
     }
-    for (MonitoringAssembly.MonitoringTask monitoringTask : MonitoringAssembly.MonitoringTask.values()) {
+    for (MonitoringAssembly.MonitoringTask monitoringTask :
+        MonitoringAssembly.MonitoringTask.values()) {
       every(monitoringTask.every(), () -> monitoring.perform(monitoringTask));
     }
     for (FailoverAssembly.FailoverTask failoverTask : FailoverAssembly.FailoverTask.values()) {

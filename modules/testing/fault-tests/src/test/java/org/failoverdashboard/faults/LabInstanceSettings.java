@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 
 /**
  * The connection settings of a test instance.

@@ -35,7 +35,8 @@ class LastStandbyIT {
                 .anyMatch(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed")));
     assertThat(lab.told("incident.blocked"))
         .filteredOn(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed"))
-        .allSatisfy(emittedEvent -> assertThat(emittedEvent.reason()).containsPattern("at least [1-9][\\d.]* k?B"));
+        .allSatisfy(emittedEvent ->
+            assertThat(emittedEvent.reason()).containsPattern("at least [1-9][\\d.]* k?B"));
     lab.nothingHappensFor(Duration.ofSeconds(2));
   }
 

@@ -56,7 +56,9 @@ class LostPrimaryIT {
     lab.await(
         "the old primary is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
     lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.splitBrainDetector.since(old, frozen)).as("acknowledged by the old primary").isEmpty();
+    assertThat(lab.splitBrainDetector.since(old, frozen))
+        .as("acknowledged by the old primary")
+        .isEmpty();
     lab.assertPrimary(fresh);
     assertThat(lab.told("cluster.stray_primary_fenced"))
         .allSatisfy(emittedEvent -> assertThat(emittedEvent.actor()).isEqualTo("stray-primary"));
@@ -70,7 +72,10 @@ class LostPrimaryIT {
 
     lab.await(
         "every observer says unreachable",
-        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
+        () ->
+            lab.seats().stream()
+                .allMatch(
+                    inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
     lab.nothingHappensFor(Duration.ofSeconds(4));
     assertThat(lab.leader().diagnosis().evidence()).contains("still replicating to");
     lab.awaitWrite();
@@ -85,7 +90,10 @@ class LostPrimaryIT {
 
     lab.await(
         "every observer says unreachable",
-        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
+        () ->
+            lab.seats().stream()
+                .allMatch(
+                    inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
     lab.nothingHappensFor(Duration.ofSeconds(3));
     lab.awaitWrite();
     lab.assertPrimary(primary);

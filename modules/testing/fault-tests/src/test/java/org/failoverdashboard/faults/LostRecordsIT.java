@@ -3,11 +3,11 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,7 +89,8 @@ class LostRecordsIT extends DedicatedLab {
   void aSwitchoverWhoseRecordsAreLostInTheMiddleIsUndone() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     String target = lab.standbys().getFirst().name();
-    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
+    try (FailoverBreakpoint failoverBreakpoint =
+        new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
       lab.seats()
           .getFirst()
           .observer()

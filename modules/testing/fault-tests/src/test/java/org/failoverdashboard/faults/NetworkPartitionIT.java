@@ -26,7 +26,8 @@ class NetworkPartitionIT {
     lab.nothingHappensFor(Duration.ofSeconds(3));
     assertThat(lab.seats())
         .filteredOn(inProcessInstance -> inProcessInstance != alone)
-        .allSatisfy(inProcessInstance -> assertThat(inProcessInstance.says()).isEqualTo(Kind.HEALTHY));
+        .allSatisfy(
+            inProcessInstance -> assertThat(inProcessInstance.says()).isEqualTo(Kind.HEALTHY));
     lab.awaitWrite();
   }
 
@@ -57,7 +58,9 @@ class NetworkPartitionIT {
     lab.awaitWrite();
     lab.nothingHappensFor(Duration.ofSeconds(2));
     assertThat(old.isPrimary()).as("the old primary still lives").isTrue();
-    assertThat(lab.splitBrainDetector.since(old, replaced)).as("acknowledged by the old primary").isEmpty();
+    assertThat(lab.splitBrainDetector.since(old, replaced))
+        .as("acknowledged by the old primary")
+        .isEmpty();
     assertThat(lab.splitBrainDetector.since(fresh, replaced)).isNotEmpty();
     lab.assertTerm(term + 1);
   }
@@ -71,7 +74,9 @@ class NetworkPartitionIT {
 
     lab.await(
         "the stall is diagnosed",
-        () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.COMMITS_STALLED));
+        () ->
+            lab.seats().stream()
+                .allMatch(inProcessInstance -> inProcessInstance.says() == Kind.COMMITS_STALLED));
     lab.nothingHappensFor(Duration.ofSeconds(3));
     assertThat(lab.told("cluster.commits_stalled")).isNotEmpty();
     lab.replicationFrom(primary, LinkFault.NONE);
@@ -120,7 +125,10 @@ class NetworkPartitionIT {
     } else if (cut.observers && !cut.standbys) {
       lab.await(
           "every observer says unreachable",
-          () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
+          () ->
+              lab.seats().stream()
+                  .allMatch(
+                      inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
       lab.nothingHappensFor(Duration.ofSeconds(2));
     } else if (!cut.observers) {
       lab.nothingHappensFor(Duration.ofSeconds(3));

@@ -24,20 +24,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -213,7 +213,8 @@ class PatroniIT {
         main.start("n1");
         await("the old one follows", main::standsBy);
         await(
-            "it misses no primary", () -> labInstance.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
+            "it misses no primary",
+            () -> labInstance.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
         await("nobody is led there", () -> room.texts(PUBLISHED, LAB).isEmpty());
         assertThat(room.published("west")).isEqualTo("w4");
       }
@@ -225,7 +226,8 @@ class PatroniIT {
     Actor admin = Actor.person("admin");
     await(
         "it is possible",
-        () -> labInstance.ordering().dryRun(request, admin).outcome() == DecisionOutcome.SWITCH_OVER);
+        () ->
+            labInstance.ordering().dryRun(request, admin).outcome() == DecisionOutcome.SWITCH_OVER);
     UUID id = labInstance.ordering().submit(request, admin, null);
     meanwhile.run();
     await("its end", () -> operation(labInstance, id).endedAt() != null);

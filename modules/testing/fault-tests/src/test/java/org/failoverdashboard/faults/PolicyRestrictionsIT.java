@@ -51,7 +51,8 @@ class PolicyRestrictionsIT {
 
     assertBlocked(lab, "paused", "paused by an operator");
     lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.seats()).allSatisfy(inProcessInstance -> assertThat(inProcessInstance.view().paused()).isTrue());
+    assertThat(lab.seats())
+        .allSatisfy(inProcessInstance -> assertThat(inProcessInstance.view().paused()).isTrue());
   }
 
   @Test

@@ -18,6 +18,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
@@ -31,8 +33,6 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,7 +124,8 @@ final class RandomClusterServers implements AutoCloseable {
   }
 
   /** Returns when every server runs; its standbys may still be connecting. */
-  static RandomClusterServers start(RandomCluster drawn, Template template, Path directory, Time time)
+  static RandomClusterServers start(
+      RandomCluster drawn, Template template, Path directory, Time time)
       throws SQLException, IOException {
     RandomClusterServers servers = new RandomClusterServers(drawn, template, directory, time);
     try {

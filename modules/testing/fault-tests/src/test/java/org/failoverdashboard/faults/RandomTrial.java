@@ -13,6 +13,9 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Readiness;
@@ -22,15 +25,12 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.faults.RandomClusterServers.Template;
 import org.failoverdashboard.faults.SplitBrainDetector.Write;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one randomized cluster through its faults and recovery, recording commits and events. */
@@ -125,12 +125,15 @@ final class RandomTrial {
       throws SQLException, IOException, InterruptedException {
     DataDirectories.copyStopped(templates.control(), directory.resolve("control"));
     try (LabControlDatabase room = new LabControlDatabase(directory);
-        RandomClusterServers servers = RandomClusterServers.start(drawn, templates.servers(), directory, time)) {
+        RandomClusterServers servers =
+            RandomClusterServers.start(drawn, templates.servers(), directory, time)) {
       note("the servers run");
       room.declare(RandomCluster.NAME, servers.nodes(), drawn.policy());
-      try (LabInstance labInstance = new LabInstance(settings(room, servers), time, this::told).start();
+      try (LabInstance labInstance =
+              new LabInstance(settings(room, servers), time, this::told).start();
           SplitBrainDetector splitBrainDetector =
-              SplitBrainDetector.start(servers.nodes(), RandomClusterServers.WRITER, drawn.greeting(), time)) {
+              SplitBrainDetector.start(
+                  servers.nodes(), RandomClusterServers.WRITER, drawn.greeting(), time)) {
         Thread watch = Thread.ofVirtual().start(() -> watch(labInstance));
         Seen seen = run(room, servers, labInstance, splitBrainDetector);
         watch.interrupt();
@@ -139,7 +142,8 @@ final class RandomTrial {
     }
   }
 
-  private static LabInstanceSettings settings(LabControlDatabase room, RandomClusterServers servers) {
+  private static LabInstanceSettings settings(
+      LabControlDatabase room, RandomClusterServers servers) {
     return new LabInstanceSettings(
         "one",
         room.server().address(),
@@ -149,7 +153,11 @@ final class RandomTrial {
         Optional.empty());
   }
 
-  private Seen run(LabControlDatabase room, RandomClusterServers servers, LabInstance labInstance, SplitBrainDetector splitBrainDetector)
+  private Seen run(
+      LabControlDatabase room,
+      RandomClusterServers servers,
+      LabInstance labInstance,
+      SplitBrainDetector splitBrainDetector)
       throws SQLException, InterruptedException {
     await(() -> isWatched(labInstance) && !splitBrainDetector.writes().isEmpty());
     time.sleep(CALM);
@@ -205,7 +213,8 @@ final class RandomTrial {
       Decision would = orders.dryRun(order, ADMIN);
       note("the dry run says: " + would.outcome() + ", " + would.reason());
       placed.add(
-          new Placed(would.outcome() == DecisionOutcome.SWITCH_OVER, orders.submit(order, ADMIN, null)));
+          new Placed(
+              would.outcome() == DecisionOutcome.SWITCH_OVER, orders.submit(order, ADMIN, null)));
     } catch (IOException | RuntimeException refused) {
       note("failed: " + refused.getMessage());
     }
@@ -253,7 +262,8 @@ final class RandomTrial {
             note(
                 "found: %s %s: %s"
                     .formatted(finding.severity(), finding.check(), finding.consequence())));
-    Optional<Decision> would = labInstance.explanations().primaryLost(id()).map(FailoverPrediction::decision);
+    Optional<Decision> would =
+        labInstance.explanations().primaryLost(id()).map(FailoverPrediction::decision);
     would.ifPresent(
         decision -> note("failover prediction: " + decision.outcome() + ", " + decision.reason()));
     return readiness.map(Readiness::ready).orElse(false)
@@ -263,8 +273,9 @@ final class RandomTrial {
   /** Whether somebody takes a write from now on. */
   private boolean awaitWrite(SplitBrainDetector splitBrainDetector) throws InterruptedException {
     long now = time.nanoTime();
-    return await(
-        () -> splitBrainDetector.writes().reversed().stream().anyMatch(write -> write.sentNanos() - now > 0));
+    return await(() ->
+        splitBrainDetector.writes().reversed().stream()
+            .anyMatch(write -> write.sentNanos() - now > 0));
   }
 
   private boolean await(BooleanSupplier condition) throws InterruptedException {

@@ -92,7 +92,8 @@ final class RandomTrialVerifier {
         drawn.policy().onSilenceWithoutQuorum() == FailureResponse.FAIL_OVER
             && (drawn.policy().maxLossBytes() > 0 || !drawn.exempt().isEmpty());
     if (!mayGoOn) {
-      SplitBrainDetector.overlaps(seen.writes().stream().filter(write -> !isForgiven(write)).toList())
+      SplitBrainDetector.overlaps(
+              seen.writes().stream().filter(write -> !isForgiven(write)).toList())
           .forEach(pair -> broken.add("one-writer: two nodes accepted writes at once: " + pair));
     }
     // Counted from its first write since: a slow machine takes long to start it.

@@ -52,10 +52,12 @@ class RandomTrialVerifierTest {
             cluster -> cluster.exempt().equals(List.of("ROLE writer")));
     List<Write> writes = writes(12, 50);
     String loss = new DataLoss.Unwaited(0, local.exempt()).describe();
-    EmittedEvent promoted = new EmittedEvent("incident", "observer", "promoted", "{loss=" + loss + "}");
+    EmittedEvent promoted =
+        new EmittedEvent("incident", "observer", "promoted", "{loss=" + loss + "}");
 
     assertThat(RandomTrialVerifier.of(local, seen(List.of(12L), List.of(), writes))).hasSize(1);
-    assertThat(RandomTrialVerifier.of(local, seen(List.of(promoted), List.of(12L), List.of(), writes)))
+    assertThat(
+            RandomTrialVerifier.of(local, seen(List.of(promoted), List.of(12L), List.of(), writes)))
         .isEmpty();
   }
 
@@ -95,10 +97,12 @@ class RandomTrialVerifierTest {
     writes.addAll(writes("orders-eu", 1, 14, 18));
 
     assertThat(
-            RandomTrialVerifier.of(restarted, seen(List.of(), List.of(), List.of(), writes, 13 * SECOND)))
+            RandomTrialVerifier.of(
+                restarted, seen(List.of(), List.of(), List.of(), writes, 13 * SECOND)))
         .isEmpty();
     assertThat(
-            RandomTrialVerifier.of(restarted, seen(List.of(), List.of(), List.of(), writes, 16 * SECOND)))
+            RandomTrialVerifier.of(
+                restarted, seen(List.of(), List.of(), List.of(), writes, 16 * SECOND)))
         .singleElement()
         .asString()
         .startsWith("one-writer: two nodes accepted writes at once");
@@ -156,7 +160,11 @@ class RandomTrialVerifierTest {
    * @param back when the old primary started again
    */
   private static Seen seen(
-      List<EmittedEvent> told, List<Long> missing, List<Ordered> orders, List<Write> writes, long back) {
+      List<EmittedEvent> told,
+      List<Long> missing,
+      List<Ordered> orders,
+      List<Write> writes,
+      long back) {
     return new Seen(
         told,
         List.of(),

@@ -5,11 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.control.LabControlServer;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * The target of the rejoin command in tests. It is initially unreachable, like a host that is still
@@ -27,7 +27,8 @@ final class RejoinTarget implements AutoCloseable {
   }
 
   static RejoinTarget open(LabCluster cluster, Path directory, Time time) {
-    LabControlServer control = LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
+    LabControlServer control =
+        LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
     String rejoin = RejoinScript.install(directory, Path.of("").toAbsolutePath());
     Path door = directory.resolve("open");
     Path script = directory.resolve("through-the-door.sh");

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +48,8 @@ class RemediesIT {
       full.server().restart();
       room.declare(CLUSTER, cluster.nodes(), Policies.quick());
 
-      try (LabInstance labInstance = new LabInstance(settings(cluster, room), time, event -> {}).start()) {
+      try (LabInstance labInstance =
+          new LabInstance(settings(cluster, room), time, event -> {}).start()) {
         for (String check : List.of("right-to-see", "right-to-promote", "right-to-fence")) {
           primary.execute(statement(labInstance, check));
           awaitRidOf(labInstance, check);

@@ -16,10 +16,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.faults.RandomTrial.Templates;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.faults.RandomTrial.Templates;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,8 +63,8 @@ final class SplitBrainDetector implements AutoCloseable {
    * @param client as whom, in database {@code app}
    * @param greeting with which every session begins; may be empty
    */
-  static SplitBrainDetector start(List<LabNode> nodes, Credentials client, String greeting, Time time)
-      throws SQLException {
+  static SplitBrainDetector start(
+      List<LabNode> nodes, Credentials client, String greeting, Time time) throws SQLException {
     LabNode primary = nodes.stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
     SqlClient.on(primary.server(), "app")
         .execute(
@@ -73,7 +73,9 @@ final class SplitBrainDetector implements AutoCloseable {
     SplitBrainDetector splitBrainDetector = new SplitBrainDetector(client, greeting, time);
     for (LabNode node : nodes) {
       Thread thread =
-          Thread.ofVirtual().name("referee " + node.name()).unstarted(() -> splitBrainDetector.tryOn(node));
+          Thread.ofVirtual()
+              .name("referee " + node.name())
+              .unstarted(() -> splitBrainDetector.tryOn(node));
       splitBrainDetector.threads.add(thread);
       thread.start();
     }

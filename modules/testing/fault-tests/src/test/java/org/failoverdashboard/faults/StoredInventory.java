@@ -15,8 +15,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
-import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -24,7 +25,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,10 @@ final class StoredInventory extends FixedInventory {
   private volatile List<Cluster> clusters = List.of();
 
   StoredInventory(
-      LabInstanceSettings settings, DataSource database, ControlDatabase control, Runnable changed) {
+      LabInstanceSettings settings,
+      DataSource database,
+      ControlDatabase control,
+      Runnable changed) {
     this.settings = settings;
     this.database = database;
     this.control = control;

@@ -151,7 +151,9 @@ class TroubledPrimaryIT {
     try (StalledDisk _ = StalledDisk.under(primary, lab.time)) {
       lab.await(
           "every observer says so",
-          () -> lab.seats().stream().allMatch(inProcessInstance -> inProcessInstance.says() == Kind.WRITES_STALLED));
+          () ->
+              lab.seats().stream()
+                  .allMatch(inProcessInstance -> inProcessInstance.says() == Kind.WRITES_STALLED));
       lab.nothingHappensFor(Duration.ofSeconds(3));
       assertThat(lab.told("cluster.writes_stalled")).isNotEmpty();
     }

@@ -8,12 +8,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.fixtures.NodeFixtures;
-import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +57,8 @@ class TwoInstallationsIT {
                 "the other one is retired");
         lab.await("the other one only watches", () -> onlyWatches(lab.seats().getFirst()));
         lab.await(
-            "the copy has looked anew", () -> copy.observer().readying().latest(ORDERS).isPresent());
+            "the copy has looked anew",
+            () -> copy.observer().readying().latest(ORDERS).isPresent());
         assertThat(onlyWatches(copy)).as("it waits until that has noticed").isTrue();
         room.execute("update take_over set ordered_at = ordered_at - interval '1 hour'");
         lab.await("the copy acts", () -> !onlyWatches(copy));
@@ -89,12 +90,14 @@ class TwoInstallationsIT {
         LabControlDatabase room = new LabControlDatabase(directory.resolve("copy"))) {
       room.declare(CLUSTER, lab.cluster.nodes(), onOrder);
       try (InProcessInstance copy = copy(lab, room)) {
-        lab.await("the copy has looked", () -> copy.observer().readying().latest(ORDERS).isPresent());
+        lab.await(
+            "the copy has looked", () -> copy.observer().readying().latest(ORDERS).isPresent());
         lab.await("the copy leads its own", () -> room.leader().equals("copy"));
         assertThat(onlyWatches(copy)).as("nobody holds it").isFalse();
         LabNode old = lab.primary();
 
-        try (FailoverBreakpoint promotion = new FailoverBreakpoint(lab.room, "one", FailoverBreakpoint.Moment.PROMOTE)) {
+        try (FailoverBreakpoint promotion =
+            new FailoverBreakpoint(lab.room, "one", FailoverBreakpoint.Moment.PROMOTE)) {
           lab.seats()
               .getFirst()
               .observer()
@@ -175,7 +178,12 @@ class TwoInstallationsIT {
   }
 
   private static boolean onlyWatches(InProcessInstance inProcessInstance) {
-    return inProcessInstance.observer().readying().latest(ORDERS).filter(Readiness::watchedOnly).isPresent();
+    return inProcessInstance
+        .observer()
+        .readying()
+        .latest(ORDERS)
+        .filter(Readiness::watchedOnly)
+        .isPresent();
   }
 
   /** The primary dies, and whoever that control database belongs to replaces it. */

@@ -77,7 +77,8 @@ final class BalancedProfileScenariosTest {
       stage.fault(
           1,
           "isolated:",
-          () -> stage.simulationRun.isolate("orders-1", stage.simulationRun.othersThan("orders-1")));
+          () ->
+              stage.simulationRun.isolate("orders-1", stage.simulationRun.othersThan("orders-1")));
       stage.run(2);
       stage.simulationRun.network().healAll();
       stage.run(15);

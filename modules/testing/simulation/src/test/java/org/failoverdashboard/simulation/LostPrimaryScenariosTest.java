@@ -102,8 +102,8 @@ final class LostPrimaryScenariosTest {
   @Test
   void row20AStandbyThatDiesWhileItIsPromotedIsFollowedByTheNext() {
     try (Stage stage = Stage.with(fiveNodes(), 1)) {
-      stage.simulationRun.onPromotion(
-          server -> stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
+      stage.simulationRun.onPromotion(server ->
+          stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(20);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
@@ -116,8 +116,8 @@ final class LostPrimaryScenariosTest {
   @Test
   void row20TheLastOfThreeIsPromotedAndWaitsForAStandby() {
     try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.simulationRun.onPromotion(
-          server -> stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
+      stage.simulationRun.onPromotion(server ->
+          stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(40);
       assertThat(stage.primary()).isEqualTo("orders-3");
@@ -169,13 +169,17 @@ final class LostPrimaryScenariosTest {
 
       stage.simulationRun.withRejoin();
       stage.run(90); // it is tried ever more seldom
-      assertThat(promoted.receiver().streamsFrom(stage.simulationRun.published(stage.spec))).isTrue();
+      assertThat(promoted.receiver().streamsFrom(stage.simulationRun.published(stage.spec)))
+          .isTrue();
     }
   }
 
   private static void killOnceItHasLeftRecovery(Stage stage, SimulatedServer server) {
     if (server.standby()) {
-      stage.simulationRun.scheduler().afterNanos(100_000, () -> killOnceItHasLeftRecovery(stage, server));
+      stage
+          .simulationRun
+          .scheduler()
+          .afterNanos(100_000, () -> killOnceItHasLeftRecovery(stage, server));
     } else {
       stage.simulationRun.fault(server.name(), "killed when promoted:", server::kill);
     }

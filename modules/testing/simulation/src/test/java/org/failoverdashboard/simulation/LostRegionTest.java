@@ -89,8 +89,9 @@ final class LostRegionTest {
                 () ->
                     fleet
                         .servers(fleet.home)
-                        .forEach(
-                            it -> fleet.stage.simulationRun.isolate(it.name(), fleet.stage.observers()))));
+                        .forEach(it ->
+                            fleet.stage.simulationRun.isolate(
+                                it.name(), fleet.stage.observers()))));
 
     private final boolean brake;
     private final Consumer<Fleet> happens;
@@ -228,7 +229,8 @@ final class LostRegionTest {
 
     /** Everything there lives, and reaches nobody elsewhere. */
     void cutOff(boolean withTheRecords) {
-      List<String> inside = new ArrayList<>(servers(home).stream().map(SimulatedServer::name).toList());
+      List<String> inside =
+          new ArrayList<>(servers(home).stream().map(SimulatedServer::name).toList());
       List<String> watching = observers(home).stream().map(InstanceHost::host).toList();
       List<String> others = new ArrayList<>(stage.observers());
       others.removeAll(watching);
@@ -236,7 +238,8 @@ final class LostRegionTest {
           home + " cut off",
           () -> {
             (withTheRecords ? others : watching)
-                .forEach(host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
+                .forEach(
+                    host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
             for (String node : inside) {
               stage.simulationRun.isolate(node, others);
             }

@@ -46,14 +46,17 @@ final class MissingGuardsTest {
 
   @Test
   void withoutIntentsStepsAreTakenThatNobodyKnowsOf() {
-    assertThat(broken(SYNCHRONOUS, 1, DisabledSafeguard.INTENT_SKIPPED, MissingGuardsTest::killPrimary))
+    assertThat(
+            broken(
+                SYNCHRONOUS, 1, DisabledSafeguard.INTENT_SKIPPED, MissingGuardsTest::killPrimary))
         .isEqualTo("intent-first");
   }
 
   @Test
   void withoutTheLossRuleAcknowledgedRowsMayBeLost() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
-    assertThat(broken(asynchronous, 1, DisabledSafeguard.LOSS_IGNORED, MissingGuardsTest::killPrimary))
+    assertThat(
+            broken(asynchronous, 1, DisabledSafeguard.LOSS_IGNORED, MissingGuardsTest::killPrimary))
         .isEqualTo("loss");
   }
 
@@ -65,7 +68,8 @@ final class MissingGuardsTest {
                 1,
                 DisabledSafeguard.POSITIONS_INVENTED,
                 stage -> {
-                  stage.fault(2, "cut:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
+                  stage.fault(
+                      2, "cut:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
                   stage.run(3);
                   killPrimary(stage);
                 }))
@@ -83,7 +87,10 @@ final class MissingGuardsTest {
                 stage -> {
                   stage.simulationRun.stubbornClient("orders-1", "orders-1");
                   stage.simulationRun.onPromotion(server -> stage.server(1).thaw());
-                  stage.simulationRun.network().delay("observer-1", "orders-3", Duration.ofMillis(100));
+                  stage
+                      .simulationRun
+                      .network()
+                      .delay("observer-1", "orders-3", Duration.ofMillis(100));
                   stage.fault(1, "hangs:", stage.server(1)::hang);
                   stage.simulationRun.cut("orders-1", "observer-1", true);
                 }))
@@ -111,10 +118,17 @@ final class MissingGuardsTest {
   @Test
   void withoutRespectForTheOwnersWillItIsNoticed() {
     ClusterSpec never = SYNCHRONOUS.with("orders-2", false, Promotion.NEVER);
-    assertThat(broken(never, 1, DisabledSafeguard.NEVER_PROMOTE_IGNORED, MissingGuardsTest::killPrimary))
+    assertThat(
+            broken(
+                never, 1, DisabledSafeguard.NEVER_PROMOTE_IGNORED, MissingGuardsTest::killPrimary))
         .isEqualTo("never-promote");
     ClusterSpec maintained = SYNCHRONOUS.with("orders-2", true, Promotion.ALLOWED);
-    assertThat(broken(maintained, 1, DisabledSafeguard.MAINTENANCE_IGNORED, MissingGuardsTest::killPrimary))
+    assertThat(
+            broken(
+                maintained,
+                1,
+                DisabledSafeguard.MAINTENANCE_IGNORED,
+                MissingGuardsTest::killPrimary))
         .isEqualTo("maintenance");
   }
 
@@ -147,7 +161,8 @@ final class MissingGuardsTest {
           stage.server(1).start(Duration.ofSeconds(1));
         };
     assertThat(broken(lossy, 1, DisabledSafeguard.NONE, returns)).isEmpty();
-    assertThat(broken(lossy, 1, DisabledSafeguard.FENCE_FOR_THE_OBEDIENT, returns)).isEqualTo("fenced");
+    assertThat(broken(lossy, 1, DisabledSafeguard.FENCE_FOR_THE_OBEDIENT, returns))
+        .isEqualTo("fenced");
   }
 
   /** The primary is gone, nothing may be lost, and somebody restores a standby from a backup. */
@@ -195,8 +210,8 @@ final class MissingGuardsTest {
                 DisabledSafeguard.QUIESCE_SKIPPED,
                 stage -> {
                   IntStream.range(0, 40)
-                      .forEach(
-                          client -> stage.simulationRun.stubbornClient("client-" + client, "orders-1"));
+                      .forEach(client ->
+                          stage.simulationRun.stubbornClient("client-" + client, "orders-1"));
                   stage.simulationRun.switchOver(stage.spec, "orders-2");
                 }))
         .isIn("durable", "one-primary");
@@ -226,7 +241,10 @@ final class MissingGuardsTest {
                     }))
             .toList();
     assertThat(broken)
-        .containsAll(disabledSafeguard == DisabledSafeguard.NONE ? List.of("") : List.of("", "one-promotion"))
+        .containsAll(
+            disabledSafeguard == DisabledSafeguard.NONE
+                ? List.of("")
+                : List.of("", "one-promotion"))
         .allMatch(it -> it.isEmpty() || disabledSafeguard != DisabledSafeguard.NONE);
   }
 
@@ -328,7 +346,10 @@ final class MissingGuardsTest {
 
   /** The name of the invariant that is broken; empty when none is. */
   private static String broken(
-      ClusterSpec spec, int observers, DisabledSafeguard disabledSafeguard, Consumer<Stage> happens) {
+      ClusterSpec spec,
+      int observers,
+      DisabledSafeguard disabledSafeguard,
+      Consumer<Stage> happens) {
     Throwable thrown =
         catchThrowable(() -> {
           try (Stage stage = Stage.with(spec, observers, disabledSafeguard)) {

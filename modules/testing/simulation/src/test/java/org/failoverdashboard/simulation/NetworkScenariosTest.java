@@ -17,7 +17,9 @@ final class NetworkScenariosTest {
   void row3APrimaryThatOnlyTheObserversLoseIsUnreachableAndKept() {
     try (Stage stage = Stage.with(ANY_1, 3, policy(2, 0))) {
       stage.fault(
-          1, "cut from the observers:", () -> stage.simulationRun.isolate("orders-1", stage.observers()));
+          1,
+          "cut from the observers:",
+          () -> stage.simulationRun.isolate("orders-1", stage.observers()));
       stage.run(20);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_UNREACHABLE");
       assertThat(stage.primary()).isEqualTo("orders-1");
@@ -29,7 +31,8 @@ final class NetworkScenariosTest {
   void row4APrimaryThatOneOfThreeObserversLosesIsKept() {
     try (Stage stage = Stage.with(ANY_1, 3, policy(2, 0))) {
       String leader = stage.leader().host();
-      stage.fault(1, "cut from " + leader + ":", () -> stage.simulationRun.cut("orders-1", leader, true));
+      stage.fault(
+          1, "cut from " + leader + ":", () -> stage.simulationRun.cut("orders-1", leader, true));
       STANDBYS.forEach(standby -> stage.simulationRun.cut(standby, leader, true));
       stage.run(20);
       assertThat(stage.primary()).isEqualTo("orders-1");

@@ -55,7 +55,9 @@ final class ObserverScenariosTest {
         Stage.atCall(leader, calls, () -> fault.accept(stage, leader));
         stage.run(40);
         assertThat(stage.term()).as("after %d calls", calls).isEqualTo(2);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as("call %d", calls)
+            .isTrue();
         primaries.add(stage.primary());
       }
     }
@@ -93,7 +95,10 @@ final class ObserverScenariosTest {
   @Test
   void row19NoDecisionDependsOnAWallClock() {
     try (Stage stage = Stage.with(ANY_1, 2, policy(2, 0))) {
-      stage.simulationRun.machines().forEach(instanceHost -> instanceHost.process().time().jump(Duration.ofHours(1)));
+      stage
+          .simulationRun
+          .machines()
+          .forEach(instanceHost -> instanceHost.process().time().jump(Duration.ofHours(1)));
       stage.run(5);
       assertThat(stage.term()).isEqualTo(1);
       stage.simulationRun.machine(1).process().time().jump(Duration.ofHours(-2));

@@ -106,10 +106,14 @@ final class OrderScenariosTest {
         String leader = stage.leader().host();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(
-            stage.leader(), calls, () -> stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true));
+            stage.leader(),
+            calls,
+            () -> stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true));
         stage.run(8);
         String when = "silent from call " + calls;
-        assertThat(Stage.NODES).as(when).anyMatch(node -> stage.simulationRun.server(node).takesWrites());
+        assertThat(Stage.NODES)
+            .as(when)
+            .anyMatch(node -> stage.simulationRun.server(node).takesWrites());
         stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
         stage.run(60);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as(when).isTrue();
@@ -136,12 +140,15 @@ final class OrderScenariosTest {
               stage.simulationRun.control().phase(Phase.DOWN);
             });
         stage.run(90);
-        if (Stage.NODES.stream().noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
+        if (Stage.NODES.stream()
+            .noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
           closed.add(calls);
         }
         stage.simulationRun.control().phase(Phase.UP);
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as("call %d", calls)
+            .isTrue();
       }
     }
     assertThat(closed).isEmpty();
@@ -161,14 +168,19 @@ final class OrderScenariosTest {
             () -> {
               stage.observers().stream()
                   .filter(host -> !host.equals(leader.host()))
-                  .forEach(host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
+                  .forEach(
+                      host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
               stage.simulationRun.cut(leader.host(), "orders-2", true);
             });
         stage.run(100);
         stage.simulationRun.heal(leader.host(), "orders-2");
-        stage.observers().forEach(host -> stage.simulationRun.heal(host, SimulatedControlDatabase.HOST));
+        stage
+            .observers()
+            .forEach(host -> stage.simulationRun.heal(host, SimulatedControlDatabase.HOST));
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as("call %d", calls)
+            .isTrue();
       }
     }
   }
@@ -191,7 +203,8 @@ final class OrderScenariosTest {
               stage.simulationRun.cut("orders-1", "orders-2", true);
             });
         stage.run(8);
-        if (Stage.NODES.stream().noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
+        if (Stage.NODES.stream()
+            .noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
           closed.add(calls);
         }
         stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
@@ -225,7 +238,9 @@ final class OrderScenariosTest {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(stage.leader(), calls, () -> stage.killed(1, 5));
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as("call %d", calls)
+            .isTrue();
       }
     }
   }
@@ -239,7 +254,9 @@ final class OrderScenariosTest {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.atCall(stage.leader(), calls, () -> stage.server(1).kill());
         stage.run(90);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as("call %d", calls)
+            .isTrue();
       }
     }
   }
@@ -266,7 +283,8 @@ final class OrderScenariosTest {
   void row8AnOperatorMayTakeTheLossOfAStaleStandby() {
     try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 256))) {
       stage.fault(3, "killed:", stage.server(3)::kill);
-      stage.fault(2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
+      stage.fault(
+          2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
       stage.run(70);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.simulationRun.failOver(stage.spec, "orders-2", Set.of());
@@ -296,11 +314,13 @@ final class OrderScenariosTest {
       stage.run(6);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
-      stage.simulationRun.failOver(stage.spec, null, Set.of("competing-histories", "loss-not-allowed"));
+      stage.simulationRun.failOver(
+          stage.spec, null, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(5);
       assertThat(stage.term()).as("nobody was named").isEqualTo(1);
 
-      stage.simulationRun.failOver(stage.spec, chosen, Set.of("competing-histories", "loss-not-allowed"));
+      stage.simulationRun.failOver(
+          stage.spec, chosen, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(50);
       assertThat(stage.primary()).isEqualTo(chosen);
       assertThat(stage.term()).isEqualTo(2);

@@ -65,10 +65,15 @@ final class RecordsScenariosTest {
             () -> {
               leader.crash();
               // What it had under way is recorded as long as it arrives.
-              stage.simulationRun.scheduler().afterNanos(50_000_000, stage.simulationRun::controlDatabaseForgets);
+              stage
+                  .simulationRun
+                  .scheduler()
+                  .afterNanos(50_000_000, stage.simulationRun::controlDatabaseForgets);
             });
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as("call %d", calls).isTrue();
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as("call %d", calls)
+            .isTrue();
       }
     }
   }

@@ -8,9 +8,9 @@ import static org.failoverdashboard.simulation.Stage.policy;
 import java.time.Duration;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,8 @@ final class RefusalScenariosTest {
   void row8AStaleStandbyIsNotPromoted() {
     try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 256))) {
       stage.fault(3, "killed:", stage.server(3)::kill);
-      stage.fault(2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
+      stage.fault(
+          2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
       stage.run(70);
       stage.fault(1, "killed:", stage.server(1)::kill);
       stage.run(10);

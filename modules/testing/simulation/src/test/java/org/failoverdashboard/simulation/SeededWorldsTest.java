@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.failoverdashboard.simulation.chance.SimulationBatch;
 import org.failoverdashboard.simulation.chance.RandomSimulationRun;
+import org.failoverdashboard.simulation.chance.SimulationBatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -54,7 +54,9 @@ final class SeededWorldsTest {
 
   @Test
   void aSeedGivesTheSameWorldAgain() {
-    assertThat(RandomSimulationRun.trace(4)).contains("FAULT").isEqualTo(RandomSimulationRun.trace(4));
+    assertThat(RandomSimulationRun.trace(4))
+        .contains("FAULT")
+        .isEqualTo(RandomSimulationRun.trace(4));
   }
 
   /**

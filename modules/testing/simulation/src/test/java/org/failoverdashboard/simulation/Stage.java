@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
-import org.failoverdashboard.simulation.observer.Policies;
 import org.failoverdashboard.simulation.observer.DisabledSafeguard;
+import org.failoverdashboard.simulation.observer.Policies;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
@@ -163,7 +163,10 @@ final class Stage implements AutoCloseable {
   }
 
   InstanceHost leader() {
-    return simulationRun.machines().stream().filter(InstanceHost::leading).findFirst().orElseThrow();
+    return simulationRun.machines().stream()
+        .filter(InstanceHost::leading)
+        .findFirst()
+        .orElseThrow();
   }
 
   List<String> observers() {

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
 /** Keeps the last ten minutes of samples in memory to fill charts when a page opens. */

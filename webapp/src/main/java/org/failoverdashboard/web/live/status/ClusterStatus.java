@@ -3,13 +3,13 @@ package org.failoverdashboard.web.live.status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

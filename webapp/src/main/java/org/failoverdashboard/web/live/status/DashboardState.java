@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.VisibleClusters;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.jspecify.annotations.Nullable;
 

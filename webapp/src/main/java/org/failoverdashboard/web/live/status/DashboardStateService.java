@@ -57,7 +57,8 @@ public class DashboardStateService {
   }
 
   ClusterStatus status(ClusterView view) {
-    return ClusterStatus.of(view, readying.latest(view.id()).map(ClusterStatus.Ready::of).orElse(null));
+    return ClusterStatus.of(
+        view, readying.latest(view.id()).map(ClusterStatus.Ready::of).orElse(null));
   }
 
   /** Hides open incidents of deleted clusters, which are closed only minutes later. */

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 
 /** Tracks which Failover Dashboard components are unavailable or blocked. */

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -16,7 +17,6 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 
 /**

@@ -6,15 +6,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.access.api.VisibleClusters;
-import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
-import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastFleet;
 import org.failoverdashboard.history.api.past.PastNode;
 import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
+import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.rest.TimestampParser;
 

@@ -42,7 +42,8 @@ class SessionBeans {
       SecretCipher secretCipher,
       IdGenerator idGenerator,
       Time time) {
-    return new SharedSigningKeys(secretKey.isPresent(), store, new SigningKeyCipher(secretCipher), idGenerator, time);
+    return new SharedSigningKeys(
+        secretKey.isPresent(), store, new SigningKeyCipher(secretCipher), idGenerator, time);
   }
 
   @Produces
@@ -73,7 +74,8 @@ class SessionBeans {
     return SessionIdleTimeout.of(text);
   }
 
-  void ready(@Observes ControlDatabaseReady ready, SharedSigningKeys keys, StoredSessionService sessions) {
+  void ready(
+      @Observes ControlDatabaseReady ready, SharedSigningKeys keys, StoredSessionService sessions) {
     keys.refresh();
     sessions.refresh();
   }

@@ -47,7 +47,8 @@ public final class SharedSigningKeys implements TokenSigningKeys {
   /**
    * @param sharing whether a secret key is configured to encrypt the keys
    */
-  SharedSigningKeys(boolean sharing, Store store, SigningKeyCipher pairs, IdGenerator idGenerator, Time time) {
+  SharedSigningKeys(
+      boolean sharing, Store store, SigningKeyCipher pairs, IdGenerator idGenerator, Time time) {
     this.sharing = sharing;
     this.store = store;
     this.pairs = pairs;
@@ -76,7 +77,8 @@ public final class SharedSigningKeys implements TokenSigningKeys {
   }
 
   private SigningKeyEntity sealed(Instant signsFrom) {
-    return pairs.encrypt(new TokenSigningKey(idGenerator.next(), SigningKeyCipher.random(), signsFrom));
+    return pairs.encrypt(
+        new TokenSigningKey(idGenerator.next(), SigningKeyCipher.random(), signsFrom));
   }
 
   private void forget(List<TokenSigningKey> known) {

@@ -55,7 +55,8 @@ final class SigningKeyCipher {
   Optional<TokenSigningKey> decrypt(SigningKeyEntity row) {
     UUID id = row.id();
     try {
-      return Optional.of(new TokenSigningKey(id, pair(secretCipher.decrypt(id, row.sealed())), row.signsFrom()));
+      return Optional.of(
+          new TokenSigningKey(id, pair(secretCipher.decrypt(id, row.sealed())), row.signsFrom()));
     } catch (MissingSecretException another) {
       return Optional.empty();
     }

@@ -22,14 +22,16 @@ final class StoredOwnSessionService implements OwnSessionService {
   private final BooleanSupplier reachable;
 
   @Inject
-  StoredOwnSessionService(SessionStore store, SessionService sessionService, ControlDatabase database) {
+  StoredOwnSessionService(
+      SessionStore store, SessionService sessionService, ControlDatabase database) {
     this(store, sessionService, () -> database.status().state() == ControlDatabase.State.READY);
   }
 
   /**
    * @param reachable whether the control database was available at the last check
    */
-  StoredOwnSessionService(SessionRepository records, SessionService sessionService, BooleanSupplier reachable) {
+  StoredOwnSessionService(
+      SessionRepository records, SessionService sessionService, BooleanSupplier reachable) {
     this.records = records;
     this.sessionService = sessionService;
     this.reachable = reachable;

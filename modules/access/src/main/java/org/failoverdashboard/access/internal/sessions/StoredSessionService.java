@@ -14,10 +14,10 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.crypto.SecretKey;
-import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.SessionClient;
+import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
@@ -82,7 +82,8 @@ public final class StoredSessionService implements SessionService {
     this.happened = happened;
     this.idGenerator = idGenerator;
     this.time = time;
-    this.ended = Caffeine.newBuilder().expireAfterWrite(MAX_LIFETIME).ticker(time::nanoTime).build();
+    this.ended =
+        Caffeine.newBuilder().expireAfterWrite(MAX_LIFETIME).ticker(time::nanoTime).build();
     this.refused =
         Caffeine.newBuilder()
             .maximumSize(MOST_REFUSED)
@@ -102,7 +103,8 @@ public final class StoredSessionService implements SessionService {
   @Override
   public SessionRenewal.Renewed beginExternal(
       Identity person, Duration life, @Nullable OidcSession oidcSession, SessionClient client) {
-    SessionRepository.NewSession newSession = begun(person, life.compareTo(MAX_LIFETIME) < 0 ? life : MAX_LIFETIME, client);
+    SessionRepository.NewSession newSession =
+        begun(person, life.compareTo(MAX_LIFETIME) < 0 ? life : MAX_LIFETIME, client);
     RefreshToken first = RefreshToken.first(random, key);
     requireDatabase();
     records.begin(newSession, first.hash(), oidcSession);
@@ -111,7 +113,8 @@ public final class StoredSessionService implements SessionService {
 
   private SessionRepository.NewSession begun(Identity person, Duration life, SessionClient client) {
     Instant now = time.now();
-    Session session = new Session(idGenerator.next(), person.name(), person.stamp(), now.plus(life));
+    Session session =
+        new Session(idGenerator.next(), person.name(), person.stamp(), now.plus(life));
     return new SessionRepository.NewSession(session, client, now);
   }
 
@@ -146,7 +149,9 @@ public final class StoredSessionService implements SessionService {
     if (shown.isEmpty() || refused.getIfPresent(shown.get().hash()) != null) {
       return new SessionRenewal.Refused();
     }
-    return reachable.getAsBoolean() ? asked(shown.get(), client) : new SessionRenewal.DatabaseUnavailable();
+    return reachable.getAsBoolean()
+        ? asked(shown.get(), client)
+        : new SessionRenewal.DatabaseUnavailable();
   }
 
   private SessionRenewal asked(RefreshToken shown, SessionClient client) {
@@ -163,7 +168,10 @@ public final class StoredSessionService implements SessionService {
   }
 
   private SessionRenewal renewed(
-      SessionRepository.TokenUseResult tokenUseResult, RefreshToken shown, RefreshToken next, String address) {
+      SessionRepository.TokenUseResult tokenUseResult,
+      RefreshToken shown,
+      RefreshToken next,
+      String address) {
     Session session = tokenUseResult.session();
     return switch (tokenUseResult.shown()) {
       case FIRST -> new SessionRenewal.Renewed(session, next.text());

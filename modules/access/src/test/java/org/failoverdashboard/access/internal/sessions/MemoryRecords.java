@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
-import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
+import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.spec.SecretKeySpec;
-import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
-import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.SessionClient;
+import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
-import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.junit.jupiter.api.Test;
 
 class StoredOwnSessionServiceTest {
@@ -28,7 +28,8 @@ class StoredOwnSessionServiceTest {
   private static final SessionClient TRAIN = new SessionClient("10.0.0.2", "Safari on iPhone");
 
   private final ManualTime time = new ManualTime();
-  private final MemoryRecords records = new MemoryRecords(time, new SessionIdleTimeout(Duration.ofHours(2)));
+  private final MemoryRecords records =
+      new MemoryRecords(time, new SessionIdleTimeout(Duration.ofHours(2)));
   private final AtomicLong made = new AtomicLong();
   private final IdGenerator idGenerator = () -> new UUID(0, made.incrementAndGet());
   private boolean reachable = true;
@@ -42,7 +43,8 @@ class StoredOwnSessionServiceTest {
           event -> {},
           idGenerator,
           time);
-  private final StoredOwnSessionService own = new StoredOwnSessionService(records, sessions, () -> reachable);
+  private final StoredOwnSessionService own =
+      new StoredOwnSessionService(records, sessions, () -> reachable);
 
   @Test
   void peopleSeeTheirOwnSessionsAndNobodyElses() {
@@ -64,7 +66,9 @@ class StoredOwnSessionServiceTest {
                 OFFICE.address(),
                 OFFICE.browser(),
                 false));
-    assertThat(own.listActive(JANE, here.id(), 10)).extracting(OwnSession::id).containsExactly(old.id());
+    assertThat(own.listActive(JANE, here.id(), 10))
+        .extracting(OwnSession::id)
+        .containsExactly(old.id());
     assertThat(own.listActive(JANE, null, 1)).hasSize(1);
   }
 
@@ -99,8 +103,11 @@ class StoredOwnSessionServiceTest {
 
     assertThat(sessions.isRevoked(id)).isTrue();
     assertThat(sessions.isRevoked(here.id())).isFalse();
-    assertThat(sessions.renew(elsewhere.refreshToken(), TRAIN)).isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(own.listActive(JANE, null, 10)).extracting(OwnSession::id).containsExactly(here.id());
+    assertThat(sessions.renew(elsewhere.refreshToken(), TRAIN))
+        .isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(own.listActive(JANE, null, 10))
+        .extracting(OwnSession::id)
+        .containsExactly(here.id());
   }
 
   @Test
@@ -122,7 +129,8 @@ class StoredOwnSessionServiceTest {
     UUID id = sessions.begin(JANE, OFFICE).session().id();
     reachable = false;
 
-    assertThatThrownBy(() -> own.listActive(JANE, null, 1)).isInstanceOf(ControlDatabaseException.class);
+    assertThatThrownBy(() -> own.listActive(JANE, null, 1))
+        .isInstanceOf(ControlDatabaseException.class);
     assertThatThrownBy(() -> own.end(JANE, id)).isInstanceOf(ControlDatabaseException.class);
   }
 }

@@ -14,18 +14,18 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
-import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.SessionClient;
+import org.failoverdashboard.access.api.SessionRenewal;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
-import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class StoredSessionServiceTest {
@@ -125,9 +125,11 @@ class StoredSessionServiceTest {
     UUID other = vouched("their john", "s3");
     UUID own = one.begin(JANE, HERE).session().id();
 
-    assertThat(one.endByProviderLogout(new ProviderLogout("elsewhere", "their jane", null))).isEmpty();
+    assertThat(one.endByProviderLogout(new ProviderLogout("elsewhere", "their jane", null)))
+        .isEmpty();
     assertThat(one.endByProviderLogout(new ProviderLogout(PROVIDER, "their john", "s1"))).isEmpty();
-    assertThat(one.endByProviderLogout(new ProviderLogout(PROVIDER, null, "s1"))).containsExactly("jane");
+    assertThat(one.endByProviderLogout(new ProviderLogout(PROVIDER, null, "s1")))
+        .containsExactly("jane");
     assertThat(one.isRevoked(first)).isTrue();
     assertThat(one.isRevoked(second)).isFalse();
 
@@ -164,7 +166,8 @@ class StoredSessionServiceTest {
     String next = renewed(one, begun.refreshToken()).refreshToken();
     time.pass(LATER);
 
-    assertThat(two.renew(begun.refreshToken(), ELSEWHERE)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(two.renew(begun.refreshToken(), ELSEWHERE))
+        .isInstanceOf(SessionRenewal.Refused.class);
 
     assertThat(two.isRevoked(begun.session().id())).isTrue();
     assertThat(one.renew(next, HERE)).isInstanceOf(SessionRenewal.Refused.class);
@@ -321,7 +324,8 @@ class StoredSessionServiceTest {
     return instance(clock, KEY, Optional.empty());
   }
 
-  private StoredSessionService instance(ManualTime clock, SecretKey key, Optional<SecretKey> previous) {
+  private StoredSessionService instance(
+      ManualTime clock, SecretKey key, Optional<SecretKey> previous) {
     return new StoredSessionService(
         records,
         () -> reachable,

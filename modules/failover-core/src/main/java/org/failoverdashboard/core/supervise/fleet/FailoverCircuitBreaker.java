@@ -5,16 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.failoverdashboard.core.api.MassFailure;
-import org.failoverdashboard.core.domain.RegionOutageDetector;
-import org.failoverdashboard.core.domain.MassFailureDetector;
-import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.domain.RegionOutageDetector;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,8 +14,8 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
  * Queues simultaneous failovers by cluster importance and admits a few at a time. Running all at
  * once would make the first cluster recover as late as the last.
  *
- * <p>A hung failover loses its slot, so at least {@link #MAX_CONCURRENT} start in every {@link #SLOT_TIMEOUT}.
- * Times are monotonic. This class is thread-safe.
+ * <p>A hung failover loses its slot, so at least {@link #MAX_CONCURRENT} start in every {@link
+ * #SLOT_TIMEOUT}. Times are monotonic. This class is thread-safe.
  */
 public final class FailoverQueue {
   public static final int MAX_CONCURRENT = 8;
@@ -38,7 +38,8 @@ public final class FailoverQueue {
   private final Map<ClusterId, Waiting> waiting = new HashMap<>();
 
   /** Takes a slot and returns zero, or returns how long to wait before the next attempt. */
-  public synchronized Duration tryAdmit(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
+  public synchronized Duration tryAdmit(
+      Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
     begunNanos.values().removeIf(begun -> nowNanos - begun > SLOT_TIMEOUT.toNanos());
     waiting.values().removeIf(other -> nowNanos - other.untilNanos() > SLOT_TIMEOUT.toNanos());
     if (begunNanos.containsKey(cluster.id())) {

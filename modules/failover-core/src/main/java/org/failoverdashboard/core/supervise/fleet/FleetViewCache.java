@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.domain.RegionOutageDetector;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +71,8 @@ final class FleetViewCache {
     MassFailure massFailure = brake.evaluate(all);
     long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
     CachedFleetView cachedFleetView =
-        new CachedFleetView(fleet, massFailure, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
+        new CachedFleetView(
+            fleet, massFailure, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
     last = cachedFleetView;
     return cachedFleetView;
   }

@@ -30,7 +30,10 @@ public final class PendingWorkDispatcher {
   private final Leadership leadership;
   private final SnapshotFactory snapshotFactory;
 
-  public PendingWorkDispatcher(FailoverRepository failoverRepository, Leadership leadership, SnapshotFactory snapshotFactory) {
+  public PendingWorkDispatcher(
+      FailoverRepository failoverRepository,
+      Leadership leadership,
+      SnapshotFactory snapshotFactory) {
     this.failoverRepository = failoverRepository;
     this.leadership = leadership;
     this.snapshotFactory = snapshotFactory;
@@ -63,11 +66,14 @@ public final class PendingWorkDispatcher {
 
   /** Drops failovers that another instance ended, or whose end was committed without a response. */
   private void forgetEnded(Set<ClusterId> begun, Collection<ClusterId> running) {
-    begun.stream().filter(cluster -> !running.contains(cluster)).forEach(snapshotFactory::failoverEnded);
+    begun.stream()
+        .filter(cluster -> !running.contains(cluster))
+        .forEach(snapshotFactory::failoverEnded);
   }
 
   /** Dispatches the pending operations. Called once a second, and after each local request. */
-  public void dispatchOperations(BiConsumer<ClusterId, PendingOperation> supervised) throws FailoverLogException {
+  public void dispatchOperations(BiConsumer<ClusterId, PendingOperation> supervised)
+      throws FailoverLogException {
     if (!leadership.leading()) {
       return;
     }

@@ -12,10 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.PromotedNodeDiagnoser;
 import org.failoverdashboard.core.supervise.fleet.FleetViewCache.CachedFleetView;
@@ -23,13 +26,10 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Backoff;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -233,7 +233,8 @@ public final class SnapshotFactory {
 
   /** Returns whether no other instance is running. */
   public boolean isAlone() {
-    return watchers.stream().allMatch(it -> it.silent() || it.name().equals(watches.instanceName()));
+    return watchers.stream()
+        .allMatch(it -> it.silent() || it.name().equals(watches.instanceName()));
   }
 
   /** How many have to agree that the primary of this cluster is unusable. */
@@ -273,7 +274,9 @@ public final class SnapshotFactory {
     return snapshot(seen, votes(seen), looks::fresh);
   }
 
-  /** Builds a snapshot from the cached fleet view. Check {@link #isStillValid} before a failover. */
+  /**
+   * Builds a snapshot from the cached fleet view. Check {@link #isStillValid} before a failover.
+   */
   public DecisionSnapshot cachedSnapshot(ClusterObserved seen) {
     return snapshot(seen, votes(seen), looks::cached);
   }
@@ -308,7 +311,8 @@ public final class SnapshotFactory {
     return snapshot(seen, own(seen), looks::fresh);
   }
 
-  private DecisionSnapshot snapshot(ClusterObserved seen, List<InstanceVote> votes, Supplier<CachedFleetView> fleet) {
+  private DecisionSnapshot snapshot(
+      ClusterObserved seen, List<InstanceVote> votes, Supplier<CachedFleetView> fleet) {
     DecisionContext decisionContext = circumstances(seen, fleet);
     return new DecisionSnapshot(
             seen.observations(), seen.diagnosis(), votes, decisionContext, time.nanoTime())
@@ -330,7 +334,8 @@ public final class SnapshotFactory {
 
   /** Evaluates the fleet only during a failure. */
   private DecisionContext circumstances(ClusterObserved seen, Supplier<CachedFleetView> fleet) {
-    CachedFleetView cachedFleetView = seen.diagnosis().kind().primaryLost() || brake.isTripped() ? fleet.get() : null;
+    CachedFleetView cachedFleetView =
+        seen.diagnosis().kind().primaryLost() || brake.isTripped() ? fleet.get() : null;
     return new DecisionContext(
         leadership.leading(),
         database.status().state() == ControlDatabase.State.READY,

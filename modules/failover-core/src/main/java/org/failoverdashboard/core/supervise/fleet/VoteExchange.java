@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Exchanges votes on a primary's health with the other instances. It does so when the policy
@@ -63,7 +63,8 @@ final class VoteExchange {
     return wanted ? exchangeNowAndThen(cluster, about, seen) : own(kind);
   }
 
-  private List<InstanceVote> exchangeNowAndThen(ClusterId cluster, NodeId about, ClusterObserved seen) {
+  private List<InstanceVote> exchangeNowAndThen(
+      ClusterId cluster, NodeId about, ClusterObserved seen) {
     Exchanged before = last.get(cluster);
     return before != null && stillHolds(before, about, seen)
         ? before.votes()

@@ -2,10 +2,10 @@ package org.failoverdashboard.core.supervise.incidents;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionCandidate;
 
 /** Converts a decision, with its votes, vetoes and candidates, to an event payload. */
 public final class DecisionPayload {

@@ -47,13 +47,16 @@ public final class EventEmitter {
   }
 
   /** Emits a fleet-wide event with the current time. */
-  public void writeFleetEvent(String type, Actor actor, String reason, Map<String, Object> payload) {
+  public void writeFleetEvent(
+      String type, Actor actor, String reason, Map<String, Object> payload) {
     publish(fleetEvent(type, actor, reason, payload));
   }
 
   /** Creates a fleet-wide event. Store it, then pass it to {@link #publish}. */
-  public DomainEvent fleetEvent(String type, Actor actor, String reason, Map<String, Object> payload) {
-    return new DomainEvent(idGenerator.next(), "system", type, time.now(), actor, null, reason, payload);
+  public DomainEvent fleetEvent(
+      String type, Actor actor, String reason, Map<String, Object> payload) {
+    return new DomainEvent(
+        idGenerator.next(), "system", type, time.now(), actor, null, reason, payload);
   }
 
   /** Creates a cluster event. Store it, then pass it to {@link #publish}. */

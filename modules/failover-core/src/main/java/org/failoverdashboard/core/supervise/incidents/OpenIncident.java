@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

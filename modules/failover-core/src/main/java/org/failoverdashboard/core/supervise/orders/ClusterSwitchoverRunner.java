@@ -5,18 +5,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.SwitchoverListener;
-import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
+import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
@@ -28,7 +29,6 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +67,11 @@ final class ClusterSwitchoverRunner {
   private final SupervisedCluster state;
   private final OperationRunner operationRunner;
 
-  ClusterSwitchoverRunner(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, SupervisedCluster state, OperationRunner operationRunner) {
+  ClusterSwitchoverRunner(
+      SupervisorContext supervisorContext,
+      SnapshotFactory snapshotFactory,
+      SupervisedCluster state,
+      OperationRunner operationRunner) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.state = state;
@@ -93,7 +97,8 @@ final class ClusterSwitchoverRunner {
               "the former leader is no longer in the inventory; check which node is the primary";
           supervisorContext
               .records()
-              .recordResult(ordered, ClusterSwitchoverRules.result(DecisionOutcome.NOTHING, why), token);
+              .recordResult(
+                  ordered, ClusterSwitchoverRules.result(DecisionOutcome.NOTHING, why), token);
           return;
         }
         // Roll back a stale request, unless it has reached PROMOTED, which is irreversible.
@@ -123,7 +128,8 @@ final class ClusterSwitchoverRunner {
     PatroniCluster says = supervisorContext.patroni().status(main);
     PatroniCluster other = supervisorContext.patroni().status(standby.cluster());
     Decision decision = ClusterSwitchoverRules.decide(snapshot, says, new Side(standby, other));
-    PatroniStandbyConfig before = PatroniStandbyConfig.of(supervisorContext.patroni().config(standby.cluster())).orElse(null);
+    PatroniStandbyConfig before =
+        PatroniStandbyConfig.of(supervisorContext.patroni().config(standby.cluster())).orElse(null);
     Node leader = says.leader(main).orElse(null);
     if (decision.outcome() == DecisionOutcome.REFUSE) {
       operationRunner.refuse(ordered, decision, token);
@@ -158,7 +164,8 @@ final class ClusterSwitchoverRunner {
 
     private String givenUp = "the switchover was abandoned";
 
-    StepExecution(PendingOperation ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
+    StepExecution(
+        PendingOperation ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
       this.main = ordered.cluster();
       this.standby = standby;
       this.open = open;
@@ -233,7 +240,8 @@ final class ClusterSwitchoverRunner {
             old.node().name() + " no longer accepts writes",
             Map.of("node", old.node().name()));
       }
-      return ClusterSwitchoverRules.hasAllWal(seen(main), at.leader(), promotionTarget()) && stillLeads();
+      return ClusterSwitchoverRules.hasAllWal(seen(main), at.leader(), promotionTarget())
+          && stillLeads();
     }
 
     /**
@@ -264,7 +272,11 @@ final class ClusterSwitchoverRunner {
       String slot = at.before().slot();
       boolean released =
           slot == null
-              || until(SETTLING, main, Map.of(), () -> !supervisorContext.patroni().config(old).isEmpty());
+              || until(
+                  SETTLING,
+                  main,
+                  Map.of(),
+                  () -> !supervisorContext.patroni().config(old).isEmpty());
       Map<String, @Nullable Object> release =
           at.before().release(supervisorContext.patroni().config(old)).orElse(null);
       if (release != null) {
@@ -373,8 +385,11 @@ final class ClusterSwitchoverRunner {
       long begun = supervisorContext.time().nanoTime();
       long next = begun;
       boolean told = config.isEmpty();
-      for (long now = begun; now - begun < limit.toNanos(); now = supervisorContext.time().nanoTime()) {
-        if (!supervisorContext.leadership().leading() || supervisorContext.leadership().token() != token) {
+      for (long now = begun;
+          now - begun < limit.toNanos();
+          now = supervisorContext.time().nanoTime()) {
+        if (!supervisorContext.leadership().leading()
+            || supervisorContext.leadership().token() != token) {
           throw new FailoverLogException(
               FailoverLogException.Kind.NOT_LEADING, "this instance is no longer the leader");
         }
@@ -401,12 +416,15 @@ final class ClusterSwitchoverRunner {
       long before = supervisorContext.time().nanoTime();
       supervisorContext.records().intend(ordered, at, token);
       ordered = ordered.at(at);
-      return supervisorContext.time().nanoTime() - before < supervisorContext.patience().intent().toNanos()
+      return supervisorContext.time().nanoTime() - before
+              < supervisorContext.patience().intent().toNanos()
           && supervisorContext.patroni().patchConfig(of, leader, config).done();
     }
 
     private void end(DecisionOutcome outcome, String words) throws FailoverLogException {
-      supervisorContext.records().recordResult(ordered, ClusterSwitchoverRules.result(outcome, words), token);
+      supervisorContext
+          .records()
+          .recordResult(ordered, ClusterSwitchoverRules.result(outcome, words), token);
     }
   }
 }

@@ -4,18 +4,18 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.Switchover;
-import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
+import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,11 @@ public final class OperationRunner {
   private final PreflightChecks preflightChecks;
   private final AtomicReference<@Nullable PendingOperation> waiting = new AtomicReference<>();
 
-  public OperationRunner(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory, SupervisedCluster state, PreflightChecks preflightChecks) {
+  public OperationRunner(
+      SupervisorContext supervisorContext,
+      SnapshotFactory snapshotFactory,
+      SupervisedCluster state,
+      PreflightChecks preflightChecks) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.state = state;
@@ -47,7 +51,8 @@ public final class OperationRunner {
 
   /** Returns the queued operation if it is an adoption. */
   public Optional<PendingOperation> pendingAdoption() {
-    return Optional.ofNullable(waiting.get()).filter(it -> it.kind() == PendingOperation.Kind.ADOPT);
+    return Optional.ofNullable(waiting.get())
+        .filter(it -> it.kind() == PendingOperation.Kind.ADOPT);
   }
 
   /** Records that the operation is refused. */
@@ -61,14 +66,16 @@ public final class OperationRunner {
     }
   }
 
-  private static Decision decide(PendingOperation ordered, DecisionSnapshot snapshot, Readiness readiness) {
+  private static Decision decide(
+      PendingOperation ordered, DecisionSnapshot snapshot, Readiness readiness) {
     return ordered.kind() == PendingOperation.Kind.DRILL
         ? SwitchoverRules.drill(snapshot, ordered.target(), readiness)
         : SwitchoverRules.decide(snapshot, ordered.target(), readiness);
   }
 
   /** Checks readiness before writes are stopped, then executes the switchover. */
-  public void switchOver(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
+  public void switchOver(PendingOperation ordered, ClusterObserved seen)
+      throws InterruptedException {
     Readiness readiness = preflightChecks.checkNow(seen);
     long token = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
@@ -83,9 +90,13 @@ public final class OperationRunner {
     }
     try {
       UUID incident = supervisorContext.emitter().newId();
-      FailoverClaim claim = supervisorContext.records().claim(ordered.id(), incident, preFailoverTopology, decision, token);
+      FailoverClaim claim =
+          supervisorContext
+              .records()
+              .claim(ordered.id(), incident, preFailoverTopology, decision, token);
       state.takeClaim(claim);
-      state.switchOver(claim, state.openRequestedIncident(ordered, decision, claim), Switchover::begin);
+      state.switchOver(
+          claim, state.openRequestedIncident(ordered, decision, claim), Switchover::begin);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);
       // The operation stays pending, and is retried until it expires.

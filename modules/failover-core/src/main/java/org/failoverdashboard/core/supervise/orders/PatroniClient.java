@@ -51,7 +51,8 @@ public interface PatroniClient {
    * @param known the members' status; naming its leader prevents a duplicate switchover
    * @param target null to let Patroni choose
    */
-  PatroniResponse changeLeader(Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+  PatroniResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
       throws InterruptedException;
 
   /** Returns the dynamic configuration; empty if no member responds. */
@@ -66,7 +67,8 @@ public interface PatroniClient {
    *     the published primary
    * @param config the changes; a null value removes a key
    */
-  default PatroniResponse patchConfig(Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
+  default PatroniResponse patchConfig(
+      Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
     return new PatroniResponse(false, false, "this client cannot change Patroni's configuration");
   }

@@ -8,19 +8,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.domain.PatroniRules;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.ApprovalRule;
+import org.failoverdashboard.core.domain.PatroniRules;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.supervise.PrimaryReconciler;
-import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
+import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
@@ -31,7 +32,6 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,8 @@ public final class PatroniOperationRunner {
     this.state = state;
     this.primaryReconciler = primaryReconciler;
     this.operationRunner = operationRunner;
-    this.clusters = new ClusterSwitchoverRunner(supervisorContext, snapshotFactory, state, operationRunner);
+    this.clusters =
+        new ClusterSwitchoverRunner(supervisorContext, snapshotFactory, state, operationRunner);
   }
 
   /** Returns whether Patroni executes this operation. */
@@ -100,7 +101,8 @@ public final class PatroniOperationRunner {
             .map(ClusterObserved::observations)
             .filter(other -> !other.cluster().id().equals(seen.cluster().id()))
             .flatMap(other -> other.nodes().stream())
-            .anyMatch(node -> node.acceptsWrites() && node.node().replicationAddress().equals(from));
+            .anyMatch(
+                node -> node.acceptsWrites() && node.node().replicationAddress().equals(from));
     if (follows) {
       try {
         supervisorContext.records().withdrawPrimary(seen.cluster().id(), token);
@@ -132,7 +134,8 @@ public final class PatroniOperationRunner {
       // Lets a later leader instance close the incident.
       state.store(open);
       boolean planned = decision.outcome() == DecisionOutcome.SWITCH_OVER;
-      ProgressTracker progressTracker = new ProgressTracker(snapshot.observations(), planned, open, token);
+      ProgressTracker progressTracker =
+          new ProgressTracker(snapshot.observations(), planned, open, token);
       AtomicReference<@Nullable PatroniResponse> answer = new AtomicReference<>();
       supervisorContext
           .together()
@@ -149,12 +152,15 @@ public final class PatroniOperationRunner {
     }
   }
 
-  private static Decision decide(PendingOperation ordered, DecisionSnapshot snapshot, PatroniCluster patroni) {
+  private static Decision decide(
+      PendingOperation ordered, DecisionSnapshot snapshot, PatroniCluster patroni) {
     if (ordered.kind() == PendingOperation.Kind.DRILL) {
       return PatroniRules.drill(snapshot);
     }
     DecisionOutcome wanted =
-        ordered.kind() == PendingOperation.Kind.FAILOVER ? DecisionOutcome.FAIL_OVER : DecisionOutcome.SWITCH_OVER;
+        ordered.kind() == PendingOperation.Kind.FAILOVER
+            ? DecisionOutcome.FAIL_OVER
+            : DecisionOutcome.SWITCH_OVER;
     Decision decision = PatroniRules.decide(snapshot, wanted, ordered.target(), patroni);
     boolean alone =
         !ordered.approved()
@@ -170,7 +176,8 @@ public final class PatroniOperationRunner {
   private record Begun(OpenIncident open, long nanos) {}
 
   /** Records the handover first, because a duplicate request would switch the primary back. */
-  private Begun begin(PendingOperation ordered, Decision decision, DecisionSnapshot snapshot, long token)
+  private Begun begin(
+      PendingOperation ordered, Decision decision, DecisionSnapshot snapshot, long token)
       throws FailoverLogException {
     if (decision.outcome() == DecisionOutcome.FAIL_OVER) {
       OpenIncident open = state.confirmed(snapshot, decision);
@@ -189,9 +196,11 @@ public final class PatroniOperationRunner {
    * Sends the request unless its intent is stale: the operation may have expired, or the cluster
    * may be paused. Always returns a result.
    */
-  private PatroniResponse send(Cluster cluster, Decision decision, PatroniCluster patroni, Begun begun)
+  private PatroniResponse send(
+      Cluster cluster, Decision decision, PatroniCluster patroni, Begun begun)
       throws InterruptedException {
-    if (supervisorContext.time().nanoTime() - begun.nanos() >= supervisorContext.patience().intent().toNanos()) {
+    if (supervisorContext.time().nanoTime() - begun.nanos()
+        >= supervisorContext.patience().intent().toNanos()) {
       return new PatroniResponse(
           false,
           false,
@@ -210,15 +219,22 @@ public final class PatroniOperationRunner {
    * stands even if Patroni promoted a node on its own.
    */
   private void end(
-      PendingOperation ordered, Decision decision, ProgressTracker progressTracker, PatroniResponse patroniResponse, long token) {
+      PendingOperation ordered,
+      Decision decision,
+      ProgressTracker progressTracker,
+      PatroniResponse patroniResponse,
+      long token) {
     String words = "Patroni: " + patroniResponse.words();
     DecisionOutcome outcome =
-        patroniResponse.done() || (patroniResponse.begun() && progressTracker.led(decision.subject()))
+        patroniResponse.done()
+                || (patroniResponse.begun() && progressTracker.led(decision.subject()))
             ? decision.outcome()
             : patroniResponse.begun() ? DecisionOutcome.NOTHING : DecisionOutcome.REFUSE;
     progressTracker.end(words);
     try {
-      supervisorContext.records().recordResult(ordered, PatroniRules.withResult(decision, outcome, words), token);
+      supervisorContext
+          .records()
+          .recordResult(ordered, PatroniRules.withResult(decision, outcome, words), token);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record Patroni's result", error);
       // The operation stays recorded as handed over, without a result.
@@ -267,7 +283,8 @@ public final class PatroniOperationRunner {
       return next != null && (to == null || to.equals(next.id()));
     }
 
-    PatroniResponse follow(AtomicReference<@Nullable PatroniResponse> awaited) throws InterruptedException {
+    PatroniResponse follow(AtomicReference<@Nullable PatroniResponse> awaited)
+        throws InterruptedException {
       long begunNanos = supervisorContext.time().nanoTime();
       long answeredNanos = 0;
       while (true) {
@@ -319,7 +336,8 @@ public final class PatroniOperationRunner {
         DecisionSnapshot snapshot = snapshotFactory.snapshot(now);
         Decision decision = snapshot.decide();
         adopted =
-            decision.outcome() == DecisionOutcome.ADOPT && primaryReconciler.adopt(snapshot, decision, token);
+            decision.outcome() == DecisionOutcome.ADOPT
+                && primaryReconciler.adopt(snapshot, decision, token);
       }
       if (adopted) {
         report.published(node);

@@ -9,30 +9,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.domain.RepointCandidate;
 import org.failoverdashboard.core.domain.StandbyNameResolver;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.FailoverRepository;
+import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Backoff;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,7 +140,8 @@ public final class RejoinCoordinator {
     List<ClusterObservations> seen =
         watches.all().stream().map(ClusterObserved::observations).toList();
     List<RejoinCandidate> leftovers = failoverRepository.rejoinCandidates();
-    seen.forEach(cluster -> watches.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
+    seen.forEach(
+        cluster -> watches.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
     if (!leadership.leading()) {
       return;
     }
@@ -187,13 +188,16 @@ public final class RejoinCoordinator {
         && rejoinCandidate.primary().equals(cluster.primary());
   }
 
-  private void reconcile(RejoinCandidate rejoinCandidate, ClusterObservations cluster) throws FailoverLogException {
+  private void reconcile(RejoinCandidate rejoinCandidate, ClusterObservations cluster)
+      throws FailoverLogException {
     NodeObservations old = cluster.node(rejoinCandidate.node()).orElse(null);
     NodeObservations primary = cluster.primary().orElse(null);
     if (old == null || primary == null || isOfAnotherDatabase(old, primary)) {
       return;
     }
-    if (SuccessorDetector.rejectsProbes(old) && !old.node().maintenance() && !cluster.sends(primary, old)) {
+    if (SuccessorDetector.rejectsProbes(old)
+        && !old.node().maintenance()
+        && !cluster.sends(primary, old)) {
       // An instance that started later does not know the node's former role.
       snapshotFactory.notFenced(old.node().id(), old.failure().orElseThrow().kind().description());
     }
@@ -313,7 +317,8 @@ public final class RejoinCoordinator {
     }
   }
 
-  private void emitRejoined(RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String reason) {
+  private void emitRejoined(
+      RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String reason) {
     if (rejoinCandidate.passedOver() || rejoinCandidate.failover() == null) {
       write(rejoinCandidate.incident(), cluster, node, "node.rejoined", reason);
       return;
@@ -327,7 +332,11 @@ public final class RejoinCoordinator {
   }
 
   private void phase(
-      RejoinCandidate rejoinCandidate, Cluster cluster, Node node, IncidentPhase phase, String reason) {
+      RejoinCandidate rejoinCandidate,
+      Cluster cluster,
+      Node node,
+      IncidentPhase phase,
+      String reason) {
     write(rejoinCandidate.incident(), cluster, node, OpenIncident.type(phase), reason);
   }
 

@@ -46,7 +46,8 @@ public class FailoverQueueTest {
 
   @Test
   void hungFailoverLosesItsSlot() {
-    IntStream.range(0, FailoverQueue.MAX_CONCURRENT).forEach(number -> mayBegin(cluster(number, "hangs")));
+    IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
+        .forEach(number -> mayBegin(cluster(number, "hangs")));
     Cluster next = cluster(100, "next");
     assertThat(mayBegin(next)).isFalse();
 
@@ -74,8 +75,8 @@ public class FailoverQueueTest {
   void waitGrowsWithTheQueuePosition() {
     List<Duration> waits =
         IntStream.range(0, 3 * FailoverQueue.MAX_CONCURRENT)
-            .mapToObj(
-                number -> failoverQueue.tryAdmit(cluster(number, "c%02d".formatted(number)), fleet, now))
+            .mapToObj(number ->
+                failoverQueue.tryAdmit(cluster(number, "c%02d".formatted(number)), fleet, now))
             .toList();
 
     assertThat(waits).isSorted();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -16,7 +17,6 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PendingWorkDispatcherTest {
   private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
   private final SnapshotFactory snapshotFactory = room.situation();
-  private final PendingWorkDispatcher workDispatcher = new PendingWorkDispatcher(room.records, room.records, snapshotFactory);
+  private final PendingWorkDispatcher workDispatcher =
+      new PendingWorkDispatcher(room.records, room.records, snapshotFactory);
   private final ClusterId cluster = room.seen.cluster().id();
   private final List<Object> handedOut = new ArrayList<>();
 

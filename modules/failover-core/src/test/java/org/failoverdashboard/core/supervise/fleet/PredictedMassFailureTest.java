@@ -5,19 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Test;
 
 /** Tests that hypothetical failures affect only the circuit breaker's prediction. */
 class PredictedMassFailureTest {
   private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+  private final MassFailureDetector brake =
+      new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
   private final SnapshotFactory snapshotFactory = situation();
 
   @Test
@@ -31,7 +32,8 @@ class PredictedMassFailureTest {
   void predictedScatteredFailuresTrip() {
     room.fleet.addAll(TestFleet.scattered(4).seen());
 
-    assertThat(snapshotFactory.predictMassFailure(node -> node.region().startsWith("region-"))).isNotNull();
+    assertThat(snapshotFactory.predictMassFailure(node -> node.region().startsWith("region-")))
+        .isNotNull();
     assertThat(brake.isTripped()).isFalse();
   }
 
@@ -57,7 +59,8 @@ class PredictedMassFailureTest {
   private SnapshotFactory situation() {
     EventEmitter emitter = new EventEmitter(room.events::add, () -> new UUID(2, 2), room);
     Actor here = Actor.observer("here");
-    FailoverCircuitBreaker fleet = new FailoverCircuitBreaker(brake, List::of, room.records, emitter, here, room);
+    FailoverCircuitBreaker fleet =
+        new FailoverCircuitBreaker(brake, List::of, room.records, emitter, here, room);
     return new SnapshotFactory(room, room, room.records, room.records, fleet, room);
   }
 }

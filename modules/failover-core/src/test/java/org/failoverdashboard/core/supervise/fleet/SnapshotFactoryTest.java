@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +95,8 @@ class SnapshotFactoryTest {
     fleet(Kind.PRIMARY_DEAD, 200, 200);
 
     for (int decision = 0; decision < 200; decision++) {
-      assertThat(snapshotFactory.cachedSnapshot(room.observed()).circumstances().storm()).isNotNull();
+      assertThat(snapshotFactory.cachedSnapshot(room.observed()).circumstances().storm())
+          .isNotNull();
     }
     room.advance(Duration.ofMillis(9));
     assertThat(snapshotFactory.suspected()).isZero();
@@ -115,8 +116,10 @@ class SnapshotFactoryTest {
     MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     EventEmitter releasing = new EventEmitter(_ -> brake.release(), () -> new UUID(1, 1), room);
     FailoverCircuitBreaker shared =
-        new FailoverCircuitBreaker(brake, List::of, room.records, releasing, Actor.observer("here"), room);
-    SnapshotFactory racing = new SnapshotFactory(room, room, room.records, room.records, shared, room);
+        new FailoverCircuitBreaker(
+            brake, List::of, room.records, releasing, Actor.observer("here"), room);
+    SnapshotFactory racing =
+        new SnapshotFactory(room, room, room.records, room.records, shared, room);
     room.seen = TestCluster.dead();
     fleet(Kind.PRIMARY_DEAD, 3, 6);
 
@@ -127,7 +130,8 @@ class SnapshotFactoryTest {
   @Test
   void cachedViewReflectsARelease() {
     FailoverCircuitBreaker brake = room.brake();
-    SnapshotFactory large = new SnapshotFactory(room, room, room.records, room.records, brake, room);
+    SnapshotFactory large =
+        new SnapshotFactory(room, room, room.records, room.records, brake, room);
     room.seen = TestCluster.dead();
     fleet(Kind.PRIMARY_DEAD, 60, 60);
     assertThat(large.cachedSnapshot(room.observed()).circumstances().storm()).isNotNull();
@@ -154,8 +158,10 @@ class SnapshotFactoryTest {
     room.fleet.add(
         new ClusterObserved(answering.observations(), room.diagnosisOf(answering.observations())));
 
-    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(room.observed()))).isFalse();
-    assertThat(snapshotFactory.cachedSnapshot(room.observed()).circumstances().requiredVotes(2)).isEqualTo(2);
+    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(room.observed())))
+        .isFalse();
+    assertThat(snapshotFactory.cachedSnapshot(room.observed()).circumstances().requiredVotes(2))
+        .isEqualTo(2);
   }
 
   /** The published primary is voted on anyway. */
@@ -173,18 +179,21 @@ class SnapshotFactoryTest {
   @Test
   void excludesVotersLostWithThePrimarysRegion() {
     SnapshotFactory.KnownInstance here = new SnapshotFactory.KnownInstance("here", "us", false);
-    SnapshotFactory.KnownInstance lost = new SnapshotFactory.KnownInstance("there", "region-alpha", true);
+    SnapshotFactory.KnownInstance lost =
+        new SnapshotFactory.KnownInstance("there", "region-alpha", true);
     room.seen = TestCluster.dead();
 
     snapshotFactory.observers(List.of(here, lost));
     assertThat(circumstances().requiredVotes(2)).isEqualTo(1);
 
-    snapshotFactory.observers(List.of(here, new SnapshotFactory.KnownInstance("there", "us", true)));
+    snapshotFactory.observers(
+        List.of(here, new SnapshotFactory.KnownInstance("there", "us", true)));
     assertThat(circumstances().requiredVotes(2)).as("it stood elsewhere").isEqualTo(2);
 
     room.fleet.add(room.observed());
     room.fleet.addAll(new TestFleet().clusters(1, "eu", "ap").lost("eu").seen());
-    snapshotFactory.observers(List.of(here, new SnapshotFactory.KnownInstance("there", "eu", true)));
+    snapshotFactory.observers(
+        List.of(here, new SnapshotFactory.KnownInstance("there", "eu", true)));
     assertThat(circumstances().requiredVotes(2)).as("who is cut off sees two dark").isEqualTo(2);
     room.regions =
         List.of(
@@ -192,7 +201,8 @@ class SnapshotFactoryTest {
             new Region("eu", "", 0, 0, "atlantic", List.of(), 1),
             new Region("ap", "", 0, 0, "atlantic", List.of(), 1));
     assertThat(circumstances().requiredVotes(2)).as("they may fail together").isEqualTo(1);
-    snapshotFactory.observers(List.of(here, new SnapshotFactory.KnownInstance("there", "ap", true)));
+    snapshotFactory.observers(
+        List.of(here, new SnapshotFactory.KnownInstance("there", "ap", true)));
     assertThat(circumstances().requiredVotes(2)).as("that one answers").isEqualTo(2);
     room.fleet.clear();
 
@@ -230,7 +240,8 @@ class SnapshotFactoryTest {
   void rechecksTheCircuitBreakerBeforeAFailover() {
     room.seen = TestCluster.dead();
     fleet(Kind.HEALTHY, 0, 60);
-    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(room.observed()))).isTrue();
+    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(room.observed())))
+        .isTrue();
 
     room.fleet.clear();
     fleet(Kind.PRIMARY_DEAD, 30, 60);

@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,7 +96,8 @@ class VoteExchangeTest {
   void skipsTheExchangeWithoutAPrimary() {
     cluster.published(null).observersRequired(2);
 
-    assertThat(votes(Kind.PRIMARY_DEAD)).containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
+    assertThat(votes(Kind.PRIMARY_DEAD))
+        .containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
     assertThat(room.cast).isEmpty();
   }
 
@@ -105,7 +106,8 @@ class VoteExchangeTest {
     cluster.observersRequired(2);
     room.down = true;
 
-    assertThat(votes(Kind.PRIMARY_DEAD)).containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
+    assertThat(votes(Kind.PRIMARY_DEAD))
+        .containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
     assertThat(room.silences).containsExactly("gone");
   }
 
@@ -129,7 +131,8 @@ class VoteExchangeTest {
         throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, "gone");
       }
       cast.add(diagnosis.kind());
-      return List.of(new InstanceVote("here", diagnosis.kind()), new InstanceVote("there", Kind.HEALTHY));
+      return List.of(
+          new InstanceVote("here", diagnosis.kind()), new InstanceVote("there", Kind.HEALTHY));
     }
 
     @Override

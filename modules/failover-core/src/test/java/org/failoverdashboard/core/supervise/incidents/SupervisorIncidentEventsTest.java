@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.failoverdashboard.common.ControlDatabase.State;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.common.ControlDatabase.State;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** Tests the events of an incident whose primary failed 60,010 ms ago. */
@@ -261,7 +261,9 @@ class SupervisorIncidentEventsTest {
         .satisfies(veto -> assertThat(told(veto)).containsEntry("guard", "paused"));
     assertMs(blocked, "elapsed_ms", AGE);
     assertThat(room.records.open).hasSize(1);
-    assertThat(room.records.open.values()).extracting(RecordedIncident::primary).containsOnly("alpha");
+    assertThat(room.records.open.values())
+        .extracting(RecordedIncident::primary)
+        .containsOnly("alpha");
   }
 
   @Test
@@ -381,7 +383,8 @@ class SupervisorIncidentEventsTest {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.evaluate();
-    supervisor.takeOverIncident(new RecordedIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha"));
+    supervisor.takeOverIncident(
+        new RecordedIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha"));
     supervisor.evaluate();
 
     room.seen = TestCluster.healthy();
@@ -498,7 +501,8 @@ class SupervisorIncidentEventsTest {
   }
 
   private DomainEvent only(String type) {
-    List<DomainEvent> all = room.events.stream().filter(event -> event.type().equals(type)).toList();
+    List<DomainEvent> all =
+        room.events.stream().filter(event -> event.type().equals(type)).toList();
     assertThat(all).as(type).hasSize(1);
     return all.getFirst();
   }

@@ -13,11 +13,11 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.SupervisorContext;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -35,7 +35,8 @@ class PatroniOperationRunnerTest implements PatroniClient {
   private final List<String> asked = new ArrayList<>();
   private Runnable onOrder = () -> {};
   private ParallelExecutor parallelExecutor = room;
-  private PatroniResponse patroniResponse = new PatroniResponse(true, true, "Successfully switched over to \"beta\"");
+  private PatroniResponse patroniResponse =
+      new PatroniResponse(true, true, "Successfully switched over to \"beta\"");
   private PatroniCluster says =
       new PatroniCluster(
           false,
@@ -156,7 +157,8 @@ class PatroniOperationRunnerTest implements PatroniClient {
 
   @Test
   void reportsPatronisRefusalMessage() throws InterruptedException {
-    patroniResponse = new PatroniResponse(false, false, "candidate name does not match with sync_standby");
+    patroniResponse =
+        new PatroniResponse(false, false, "candidate name does not match with sync_standby");
 
     order(PendingOperation.Kind.SWITCHOVER);
 

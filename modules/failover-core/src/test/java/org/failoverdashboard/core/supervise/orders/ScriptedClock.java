@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
 
 /** A test clock that runs scripted changes while an operation waits. */
 final class ScriptedClock implements Time {

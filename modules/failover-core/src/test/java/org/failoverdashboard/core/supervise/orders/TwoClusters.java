@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
@@ -17,11 +18,10 @@ import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.SupervisorContext;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** Alpha leads the main cluster, delta its standby cluster; the Patroni of both is played here. */
 abstract class TwoClusters implements PatroniClient {
   private static final ClusterId WEST = new ClusterId(new UUID(0, 2));
-  private static final PatroniStandbyConfig BEFORE = new PatroniStandbyConfig("vip", "5432", "away");
+  private static final PatroniStandbyConfig BEFORE =
+      new PatroniStandbyConfig("vip", "5432", "away");
 
   static final String AIM =
       "west {standby_cluster={host=alpha, port=5432, primary_slot_name=null}}";
@@ -109,7 +110,8 @@ abstract class TwoClusters implements PatroniClient {
 
   /** As Patroni does what it is told, at once. */
   @Override
-  public PatroniResponse patchConfig(Cluster cluster, @Nullable Node first, Map<String, Object> config) {
+  public PatroniResponse patchConfig(
+      Cluster cluster, @Nullable Node first, Map<String, Object> config) {
     assertThat(first).isNotNull();
     String what = (isWest(cluster) ? "west " : "main ") + new TreeMap<>(config);
     List<Duration> inVain = notTaken.get(what);

@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.StandbyNameResolver;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -162,7 +162,8 @@ class RejoinCoordinatorTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("reasonsToLeaveItAlone")
-  void skipsTheRejoinWhenItIsNotAllowed(String reason, TestCluster cluster) throws FailoverLogException {
+  void skipsTheRejoinWhenItIsNotAllowed(String reason, TestCluster cluster)
+      throws FailoverLogException {
     leftOver(false);
     room.seen = cluster;
 
@@ -435,7 +436,9 @@ class RejoinCoordinatorTest {
     assertThat(room.eventTypes()).containsExactly("node.rejoin_needed");
     assertThat(room.events.getFirst().reason())
         .contains("alpha must be rebuilt as a standby of beta");
-    assertThat(room.events.getFirst().reason()).as("its own name").doesNotContain("application_name");
+    assertThat(room.events.getFirst().reason())
+        .as("its own name")
+        .doesNotContain("application_name");
 
     room.advance(Duration.ofSeconds(5));
     without.reconcile();

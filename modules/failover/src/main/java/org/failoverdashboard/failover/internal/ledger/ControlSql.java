@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
 /** Provides transactions, error translation and idempotency lookups for the control database. */
@@ -77,7 +77,8 @@ public final class ControlSql {
    * @param table whose requests have keys
    * @throws InventoryConflictException when the key was used for another request
    */
-  public static @Nullable UUID findByIdempotencyKey(Connection connection, String table, IdempotentRequest idempotentRequest)
+  public static @Nullable UUID findByIdempotencyKey(
+      Connection connection, String table, IdempotentRequest idempotentRequest)
       throws SQLException {
     if (idempotentRequest.key() == null) {
       return null;

@@ -12,6 +12,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
@@ -19,8 +21,6 @@ import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the intent of each failover step before the step is executed. */
@@ -72,7 +72,8 @@ final class FailoverStepStore {
     this.observer = observer;
   }
 
-  void intend(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+  void intend(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException {
     List<@Nullable Object[]> rows = new ArrayList<>();
     steps.forEach((step, nodes) -> nodes.forEach(node -> rows.add(row(claim, step, node, null))));
     record(claim, rows);
@@ -96,11 +97,13 @@ final class FailoverStepStore {
     }
   }
 
-  private @Nullable Object[] row(FailoverClaim claim, FailoverStep step, Node node, byte @Nullable [] upstream) {
+  private @Nullable Object[] row(
+      FailoverClaim claim, FailoverStep step, Node node, byte @Nullable [] upstream) {
     return new @Nullable Object[] {step.name(), node.id().value(), observer, upstream, claim.id()};
   }
 
-  private void record(FailoverClaim claim, List<@Nullable Object[]> rows) throws FailoverLogException {
+  private void record(FailoverClaim claim, List<@Nullable Object[]> rows)
+      throws FailoverLogException {
     FutureTask<Boolean> recording =
         new FutureTask<>(() -> {
           String otherwise = "this instance is no longer the leader, or the failover has ended";
@@ -127,7 +130,9 @@ final class FailoverStepStore {
     } catch (TimeoutException silent) {
       recording.cancel(true);
       String reason =
-          "the control database did not respond within " + FailoverLog.WRITE_TIMEOUT.toMillis() + " ms";
+          "the control database did not respond within "
+              + FailoverLog.WRITE_TIMEOUT.toMillis()
+              + " ms";
       throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, reason, silent);
     } catch (InterruptedException stopped) {
       recording.cancel(true);

@@ -14,10 +14,11 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
@@ -32,7 +33,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.jspecify.annotations.Nullable;
 
 /** Stores terms and failovers in the control database through JDBC. */
@@ -195,7 +195,12 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
-  public FailoverClaim claim(UUID id, UUID incident, PreFailoverTopology preFailoverTopology, Decision decision, long token)
+  public FailoverClaim claim(
+      UUID id,
+      UUID incident,
+      PreFailoverTopology preFailoverTopology,
+      Decision decision,
+      long token)
       throws FailoverLogException {
     if (redo.hasBegun(id)) {
       throw new FailoverLogException(
@@ -230,7 +235,8 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
-  public void handToPatroni(PendingOperation ordered, UUID incident, long token) throws FailoverLogException {
+  public void handToPatroni(PendingOperation ordered, UUID incident, long token)
+      throws FailoverLogException {
     orders.handToPatroni(ordered, incident, token);
   }
 
@@ -246,7 +252,8 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
-  public void recordResult(PendingOperation ordered, Decision decision, long token) throws FailoverLogException {
+  public void recordResult(PendingOperation ordered, Decision decision, long token)
+      throws FailoverLogException {
     orders.recordResult(ordered, decision, token);
   }
 
@@ -301,7 +308,8 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
-  public String intendFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
+  public String intendFollow(Cluster cluster, Node standby, long token)
+      throws FailoverLogException {
     UUID node = standby.id().value();
     UUID id = cluster.id().value();
     int intended = change(cluster, INTEND_FOLLOW, token, node, observer, id, cluster.term(), node);
@@ -365,12 +373,14 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
-  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> intended) throws FailoverLogException {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> intended)
+      throws FailoverLogException {
     steps.intend(claim, intended);
   }
 
   @Override
-  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException {
+  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
+      throws FailoverLogException {
     steps.intendDetach(claim, upstreams);
   }
 
@@ -381,7 +391,8 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException {
+  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+      throws FailoverLogException {
     UUID node = primary.id().value();
     record(
         claim,

@@ -10,9 +10,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,8 @@ public final class LeaseGuardedStatements {
   }
 
   /** Returns how many rows were changed. */
-  public int update(String sql, long token, @Nullable Object... parameters) throws FailoverLogException {
+  public int update(String sql, long token, @Nullable Object... parameters)
+      throws FailoverLogException {
     return execute(
         sql,
         statement -> {
@@ -58,7 +59,8 @@ public final class LeaseGuardedStatements {
 
   /** Whether the control database has the lease as held with that token now. */
   boolean holds(long token) throws FailoverLogException {
-    return !read(HELD + "select token from held", row -> row.getLong(1), LeaderLease.NAME, holder, token)
+    return !read(
+            HELD + "select token from held", row -> row.getLong(1), LeaderLease.NAME, holder, token)
         .isEmpty();
   }
 
@@ -157,7 +159,8 @@ public final class LeaseGuardedStatements {
       return new FailoverLogException(
           NOT_LEADING, "another instance has already recorded this change", failure);
     }
-    return new FailoverLogException(UNAVAILABLE, "control database error: " + Sql.errorSummary(failure), failure);
+    return new FailoverLogException(
+        UNAVAILABLE, "control database error: " + Sql.errorSummary(failure), failure);
   }
 
   private void bind(PreparedStatement statement, long token, @Nullable Object... parameters)

@@ -50,7 +50,8 @@ final class OpenIncidentStore {
         });
   }
 
-  private void change(String sql, LeaseGuardedStatements.Asking<Integer> change) throws FailoverLogException {
+  private void change(String sql, LeaseGuardedStatements.Asking<Integer> change)
+      throws FailoverLogException {
     try {
       if (!places.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new FailoverLogException(Kind.UNAVAILABLE, "the control database is overloaded");

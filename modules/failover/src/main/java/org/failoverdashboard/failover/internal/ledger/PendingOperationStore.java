@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -15,7 +16,6 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +128,8 @@ public final class PendingOperationStore {
     return statements.read(WAITING, PendingOperationStore::ordered);
   }
 
-  void handToPatroni(PendingOperation ordered, UUID incident, long token) throws FailoverLogException {
+  void handToPatroni(PendingOperation ordered, UUID incident, long token)
+      throws FailoverLogException {
     requireOne(
         statements.update(TO_PATRONI, token, incident, ordered.id()),
         "the operation is no longer pending, the cluster is paused, or the leader"
@@ -156,7 +157,8 @@ public final class PendingOperationStore {
     statements.update(WITHDRAW, token, cluster.value());
   }
 
-  void recordResult(PendingOperation ordered, Decision decision, long token) throws FailoverLogException {
+  void recordResult(PendingOperation ordered, Decision decision, long token)
+      throws FailoverLogException {
     String as =
         switch (decision.outcome()) {
           case ADOPT, RELEASE, SWITCH_OVER, FAIL_OVER -> "COMPLETED";

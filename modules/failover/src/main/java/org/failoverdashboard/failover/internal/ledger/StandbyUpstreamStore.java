@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
-import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each standby's {@code primary_conninfo}, encrypted. */
 public final class StandbyUpstreamStore implements ReplicationSlotReconciler.NodeSettingStore {

@@ -14,24 +14,28 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.PatroniRules;
-import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
-import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
@@ -41,20 +45,17 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.common.time.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Previews, stores, pauses and ends evacuations and failbacks. {@link RegionMoveExecutor} executes them.
+ * Previews, stores, pauses and ends evacuations and failbacks. {@link RegionMoveExecutor} executes
+ * them.
  */
 public final class DefaultRegionMoveService implements RegionMoveService {
   /** Previews run concurrently, because an unresponsive Patroni takes seconds. */
@@ -154,13 +155,15 @@ public final class DefaultRegionMoveService implements RegionMoveService {
         .toList();
   }
 
-  private ClusterMovePreview foresee(Request request, Home home, ClusterObserved seen, Set<String> closed) {
+  private ClusterMovePreview foresee(
+      Request request, Home home, ClusterObserved seen, Set<String> closed) {
     Cluster cluster = seen.observations().cluster();
     // Once the region is open again, the rules may replace a lost primary by who stands there.
     boolean lost = request.kind() == Kind.RETURN && seen.diagnosis().kind().primaryLost();
     Decision decision;
     if (lost) {
-      decision = ReadinessRules.predict(supposed(seen, closed), preflightChecks.cached(home.cluster()));
+      decision =
+          ReadinessRules.predict(supposed(seen, closed), preflightChecks.cached(home.cluster()));
     } else if (patroniClient.manages(cluster.id())
         && !usesDrill(request.kind(), request.drill(), cluster)) {
       decision =
@@ -192,7 +195,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
         target.isPresent() ? null : decision.reason(),
         left.size(),
         target
-            .flatMap(next -> SynchronousQuorumCheck.whyPromotedWaits(snapshotFactory.snapshot(seen), next.id(), left))
+            .flatMap(next ->
+                SynchronousQuorumCheck.whyPromotedWaits(
+                    snapshotFactory.snapshot(seen), next.id(), left))
             .orElse(null),
         lost,
         target.isPresent() ? decision.loss() : null);
@@ -433,7 +438,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
 
   @Override
   public Optional<RegionMove> move(UUID id) {
-    return unchecked(() -> store.read(RegionMoveStore.ONE, id)).stream().map(Stored::move).findFirst();
+    return unchecked(() -> store.read(RegionMoveStore.ONE, id)).stream()
+        .map(Stored::move)
+        .findFirst();
   }
 
   @Override

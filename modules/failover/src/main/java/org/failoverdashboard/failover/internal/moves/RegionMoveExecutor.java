@@ -12,25 +12,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.domain.SwitchoverTargets;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
-import org.failoverdashboard.failover.api.RegionMoveService.Request;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.api.RegionMoveService.Request;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -38,7 +39,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.text.ReasonValidator;
 
 /**
  * Executes evacuations and failbacks, with one switchover per cluster and a few at a time.
@@ -266,7 +266,8 @@ public final class RegionMoveExecutor {
   private boolean couldMove(RegionMove move, Home home) {
     return watches
         .cluster(home.cluster())
-        .map(seen -> moves.switchOver(move.kind(), move.drill(), home, seen, snapshotFactory.closed()))
+        .map(seen ->
+            moves.switchOver(move.kind(), move.drill(), home, seen, snapshotFactory.closed()))
         .filter(decision -> decision.outcome() == DecisionOutcome.SWITCH_OVER)
         .isPresent();
   }

@@ -14,6 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
@@ -24,12 +28,8 @@ import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentReque
 import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Stores evacuations and failbacks in the control database. */
@@ -370,13 +370,15 @@ public final class RegionMoveStore {
    */
   @Nullable UUID recorded(Actor by, String key, String digest) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return ControlSql.findByIdempotencyKey(connection, TABLE, new IdempotentRequest(by, key, digest));
+      return ControlSql.findByIdempotencyKey(
+          connection, TABLE, new IdempotentRequest(by, key, digest));
     }
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     Sql.call(connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text");
-    IdempotentRequest idempotentRequest = new IdempotentRequest(entry.by(), entry.key(), entry.digest());
+    IdempotentRequest idempotentRequest =
+        new IdempotentRequest(entry.by(), entry.key(), entry.digest());
     UUID before = ControlSql.findByIdempotencyKey(connection, TABLE, idempotentRequest);
     if (before != null) {
       return before;

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.failover.api.InstanceRegistry;
-import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.RunningInstance;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,8 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   /**
    * @param region this instance's region code; null if not configured
    */
-  public InstanceHeartbeat(DataSource database, UUID run, String name, @Nullable String region, Time time) {
+  public InstanceHeartbeat(
+      DataSource database, UUID run, String name, @Nullable String region, Time time) {
     this.database = database;
     this.run = run;
     this.name = name;
@@ -107,7 +108,8 @@ public final class InstanceHeartbeat implements InstanceRegistry {
           region);
       long asked = time.nanoTime();
       last =
-          new Reading(List.copyOf(Sql.list(connection, READ, this::observer, LeaderLease.NAME)), asked);
+          new Reading(
+              List.copyOf(Sql.list(connection, READ, this::observer, LeaderLease.NAME)), asked);
     }
   }
 

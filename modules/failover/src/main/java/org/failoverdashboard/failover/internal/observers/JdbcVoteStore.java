@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.supervise.fleet.Voters;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.fleet.Voters;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -118,7 +118,8 @@ public final class JdbcVoteStore implements Voters {
         ResultSet row = statement.executeQuery()) {
       while (row.next()) {
         observers.add(
-            new SnapshotFactory.KnownInstance(row.getString(1), row.getString(2), row.getBoolean(3)));
+            new SnapshotFactory.KnownInstance(
+                row.getString(1), row.getString(2), row.getBoolean(3)));
       }
     }
     return observers;

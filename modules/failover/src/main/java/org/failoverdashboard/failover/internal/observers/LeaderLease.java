@@ -5,8 +5,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 
 /**
  * The leader lease: a row in the control database that the leader instance renews.

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.postgres.Sql;
 
 /** Stores approvals and denials of operations in the control database. */
 public final class ApprovalStore {

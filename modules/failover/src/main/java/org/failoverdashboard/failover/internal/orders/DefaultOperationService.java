@@ -9,6 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -16,15 +21,10 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked;
-import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.secrets.Sha256;
-import org.failoverdashboard.common.time.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requested operations, and reads their results. */

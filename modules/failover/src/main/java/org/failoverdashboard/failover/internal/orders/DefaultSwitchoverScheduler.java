@@ -15,6 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.domain.SwitchoverRules;
@@ -23,31 +32,22 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.failover.api.SwitchoverScheduler;
-import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.domain.ScheduleDecision;
 import org.failoverdashboard.failover.domain.ScheduledFailback;
 import org.failoverdashboard.failover.internal.orders.ScheduledSwitchoverStore.Stored;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -225,7 +225,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   }
 
   /** Cancels the switchover, and returns whether it was pending. */
-  private boolean cancel(ScheduledSwitchover scheduledSwitchover, Actor by, String reason, String outcome)
+  private boolean cancel(
+      ScheduledSwitchover scheduledSwitchover, Actor by, String reason, String outcome)
       throws SQLException {
     DomainEvent told = calledOff(scheduledSwitchover, by, reason);
     boolean calledOff = store.cancel(scheduledSwitchover.id(), outcome, told);
@@ -248,7 +249,9 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   private void cancelRolledBack(ScheduledSwitchover scheduledSwitchover) throws SQLException {
     Operation operation =
-        Optional.ofNullable(scheduledSwitchover.operation()).flatMap(orders::operation).orElseThrow();
+        Optional.ofNullable(scheduledSwitchover.operation())
+            .flatMap(orders::operation)
+            .orElseThrow();
     // Patroni says in its own words how far it came.
     String why =
         (operation.term() == null ? "" : "it started and was rolled back: ") + operation.outcome();
@@ -260,12 +263,16 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   @Override
   public Optional<ScheduledSwitchover> find(UUID id) {
-    return unchecked(() -> store.read(ScheduledSwitchoverStore.ONE, id)).stream().map(this::withObstacle).findFirst();
+    return unchecked(() -> store.read(ScheduledSwitchoverStore.ONE, id)).stream()
+        .map(this::withObstacle)
+        .findFirst();
   }
 
   @Override
   public List<ScheduledSwitchover> all() {
-    return unchecked(() -> store.read(ScheduledSwitchoverStore.ALL)).stream().map(this::withObstacle).toList();
+    return unchecked(() -> store.read(ScheduledSwitchoverStore.ALL)).stream()
+        .map(this::withObstacle)
+        .toList();
   }
 
   /**
@@ -295,7 +302,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       for (ClusterObserved seen :
           homecomings.next(watches.all(), one -> one.observations().cluster().id())) {
         ScheduledFailback home =
-            ScheduledFailback.of(seen.observations(), snapshotFactory.closed(), time.now(), time.nanoTime())
+            ScheduledFailback.of(
+                    seen.observations(), snapshotFactory.closed(), time.now(), time.nanoTime())
                 .orElse(null);
         // Scheduling connects to all servers, so skip it if the target is down.
         if (home != null && answers(seen, home.target())) {
@@ -333,7 +341,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     }
     long since = bar == null ? now : barred.computeIfAbsent(scheduledSwitchover.id(), _ -> now);
     ScheduleDecision scheduleDecision =
-        ScheduleDecision.of(each.window(), obstacleOrRefusal(each, now), bar, Duration.ofNanos(now - since));
+        ScheduleDecision.of(
+            each.window(), obstacleOrRefusal(each, now), bar, Duration.ofNanos(now - since));
     if (scheduleDecision.callOff() != null) {
       cancel(scheduledSwitchover, RULE, scheduleDecision.callOff(), scheduleDecision.callOff());
     }
@@ -348,7 +357,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     Refusal refusal = refusals.get(each.appointment().id());
     return obstacle == null
             && refusal != null
-            && (each.window() == ScheduleDecision.Window.OVER || now - refusal.atNanos() < AGAIN.toNanos())
+            && (each.window() == ScheduleDecision.Window.OVER
+                || now - refusal.atNanos() < AGAIN.toNanos())
         ? refusal.why()
         : obstacle;
   }
@@ -417,7 +427,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
               scheduledSwitchover.orderedBy(),
               each.responsible(),
               each.key(),
-              connection -> ScheduledSwitchoverStore.markSubmitted(connection, scheduledSwitchover.id()));
+              connection ->
+                  ScheduledSwitchoverStore.markSubmitted(connection, scheduledSwitchover.id()));
       kept.put(scheduledSwitchover.id(), order);
     } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
       // Another operation is running. Retry within the window.

@@ -1,10 +1,10 @@
 package org.failoverdashboard.failover.internal.orders;
 
 import java.util.UUID;
+import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
-import org.failoverdashboard.common.time.IdGenerator;
 
 /**
  * Requests the switchover back after a drill, once the former primary streams again.
@@ -44,7 +44,8 @@ public final class DrillSwitchback {
   private final Leadership leadership;
   private final IdGenerator idGenerator;
 
-  public DrillSwitchback(LeaseGuardedStatements statements, Leadership leadership, IdGenerator idGenerator) {
+  public DrillSwitchback(
+      LeaseGuardedStatements statements, Leadership leadership, IdGenerator idGenerator) {
     this.statements = statements;
     this.leadership = leadership;
     this.idGenerator = idGenerator;

@@ -2,12 +2,13 @@ package org.failoverdashboard.failover.internal.orders;
 
 import java.util.Objects;
 import java.util.Set;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.AdoptionRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
@@ -23,7 +24,6 @@ import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -36,7 +36,10 @@ public final class OperationPreview implements DefaultOperationService.Preview {
   private final PatroniClient patroniClient;
 
   public OperationPreview(
-      MonitoringService watches, SnapshotFactory snapshotFactory, PreflightChecks preflightChecks, PatroniClient patroniClient) {
+      MonitoringService watches,
+      SnapshotFactory snapshotFactory,
+      PreflightChecks preflightChecks,
+      PatroniClient patroniClient) {
     this.watches = watches;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
@@ -58,10 +61,12 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     if (patroniClient.manages(cluster.id())) {
       switch (request.kind()) {
         case SWITCHOVER -> {
-          return PatroniRules.decide(snapshot, DecisionOutcome.SWITCH_OVER, target, patroniStatus(patroniClient, cluster));
+          return PatroniRules.decide(
+              snapshot, DecisionOutcome.SWITCH_OVER, target, patroniStatus(patroniClient, cluster));
         }
         case FAILOVER -> {
-          return PatroniRules.decide(snapshot, DecisionOutcome.FAIL_OVER, target, patroniStatus(patroniClient, cluster));
+          return PatroniRules.decide(
+              snapshot, DecisionOutcome.FAIL_OVER, target, patroniStatus(patroniClient, cluster));
         }
         case DRILL -> {
           return PatroniRules.drill(snapshot);
@@ -74,11 +79,13 @@ public final class OperationPreview implements DefaultOperationService.Preview {
       case DRILL -> SwitchoverRules.drill(snapshot, target, asked(seen));
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
-          ReadinessRules.permitted(CommitAloneRules.decide(snapshot), preflightChecks.cached(cluster.id()));
+          ReadinessRules.permitted(
+              CommitAloneRules.decide(snapshot), preflightChecks.cached(cluster.id()));
       case FAILOVER ->
           ReadinessRules.predict(
               snapshot.withRequest(
-                  new ManualFailoverRequest(by, checked.reason(), target, Set.copyOf(request.lifts()))),
+                  new ManualFailoverRequest(
+                      by, checked.reason(), target, Set.copyOf(request.lifts()))),
               preflightChecks.cached(cluster.id()));
     };
   }

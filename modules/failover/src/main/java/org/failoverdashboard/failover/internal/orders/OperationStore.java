@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
 import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Stores requested operations in the control database. */
@@ -147,14 +147,16 @@ public final class OperationStore {
    */
   @Nullable UUID recorded(Actor by, String key, String digest) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return ControlSql.findByIdempotencyKey(connection, TABLE, new IdempotentRequest(by, key, digest));
+      return ControlSql.findByIdempotencyKey(
+          connection, TABLE, new IdempotentRequest(by, key, digest));
     }
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     UUID cluster = entry.cluster().id().value();
     Sql.call(connection, LOCK, cluster);
-    IdempotentRequest idempotentRequest = new IdempotentRequest(entry.by(), entry.key(), entry.digest());
+    IdempotentRequest idempotentRequest =
+        new IdempotentRequest(entry.by(), entry.key(), entry.digest());
     UUID before = ControlSql.findByIdempotencyKey(connection, TABLE, idempotentRequest);
     if (before != null) {
       return before;

@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.ScheduledSwitchover.State;
 import org.failoverdashboard.failover.domain.ScheduleDecision.Window;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Stores scheduled switchovers in the control database, whose clock decides when they are due. */
@@ -175,7 +175,8 @@ public final class ScheduledSwitchoverStore {
    */
   @Nullable UUID recorded(Actor by, @Nullable String key, String digest) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return ControlSql.findByIdempotencyKey(connection, TABLE, new IdempotentRequest(by, key, digest));
+      return ControlSql.findByIdempotencyKey(
+          connection, TABLE, new IdempotentRequest(by, key, digest));
     }
   }
 
@@ -190,7 +191,8 @@ public final class ScheduledSwitchoverStore {
         connection -> {
           UUID cluster = entry.cluster().id().value();
           Sql.call(connection, OperationStore.LOCK, cluster);
-          IdempotentRequest idempotentRequest = new IdempotentRequest(entry.by(), entry.key(), entry.digest());
+          IdempotentRequest idempotentRequest =
+              new IdempotentRequest(entry.by(), entry.key(), entry.digest());
           UUID before = ControlSql.findByIdempotencyKey(connection, TABLE, idempotentRequest);
           if (before != null) {
             return before;

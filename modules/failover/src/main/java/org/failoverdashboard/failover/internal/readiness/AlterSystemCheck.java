@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -18,8 +20,6 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
-import org.failoverdashboard.common.postgres.FileSettingsSql;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is

@@ -6,26 +6,28 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.common.text.ReasonValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over a cluster from another installation. The takeover is stored first, so that it works
  * without a writable server; the leader instance then writes the marker.
  */
-public record DefaultTakeoverService(ReadinessMonitor readiness, OwnershipStore titles, EventEmitter emitter)
+public record DefaultTakeoverService(
+    ReadinessMonitor readiness, OwnershipStore titles, EventEmitter emitter)
     implements TakeoverService {
   @Override
   public Duration takeOver(Cluster cluster, Actor by, @Nullable String reason) {
     String why = ReasonValidator.required(reason);
-    Optional<Integer> number = readiness.ownership(cluster.id()).flatMap(OwnershipResolver::nextTakeoverNumber);
+    Optional<Integer> number =
+        readiness.ownership(cluster.id()).flatMap(OwnershipResolver::nextTakeoverNumber);
     if (number.isEmpty()) {
       throw new InventoryConflictException(
           "",

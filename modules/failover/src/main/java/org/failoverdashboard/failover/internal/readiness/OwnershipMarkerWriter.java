@@ -58,7 +58,10 @@ public final class OwnershipMarkerWriter {
   private final String observer;
 
   public OwnershipMarkerWriter(
-      NodeConnections connections, JdbcFailoverRepository ledger, Leadership leadership, String observer) {
+      NodeConnections connections,
+      JdbcFailoverRepository ledger,
+      Leadership leadership,
+      String observer) {
     this.connections = connections;
     this.ledger = ledger;
     this.leadership = leadership;
@@ -108,7 +111,8 @@ public final class OwnershipMarkerWriter {
   /** Returns whether the marker may have changed, by this write or a concurrent one. */
   private boolean wrote(Node primary, String before, OwnershipMarker ownershipMarker) {
     try {
-      connections.withNewConnection(primary, ANSWER, connection -> write(connection, before, ownershipMarker.text()));
+      connections.withNewConnection(
+          primary, ANSWER, connection -> write(connection, before, ownershipMarker.text()));
       return true;
     } catch (SQLException notNow) {
       LOG.log(
@@ -134,7 +138,8 @@ public final class OwnershipMarkerWriter {
     execute(connection, ALONE);
     String unchanged =
         NodeSql.text(
-            connection, UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
+            connection,
+            UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
     if (!unchanged.equals("t")) {
       connection.rollback();
       return false;

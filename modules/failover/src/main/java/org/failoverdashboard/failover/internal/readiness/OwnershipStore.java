@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.core.readiness.OwnershipRecord;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.core.readiness.OwnershipRecord;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores and caches the installation id and its cluster ownership records. */
 public final class OwnershipStore {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
-import org.failoverdashboard.common.postgres.ConnectionString;
 
 /**
  * Reads the hosts and ports in a standby's password file, if the role may read server files. Lines

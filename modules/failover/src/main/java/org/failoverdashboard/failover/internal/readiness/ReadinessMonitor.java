@@ -18,16 +18,19 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
-import org.failoverdashboard.core.readiness.ServerInspection;
-import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
+import org.failoverdashboard.core.readiness.ReadinessTable;
+import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -36,16 +39,13 @@ import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the readiness checks of every cluster periodically and caches the results. */
@@ -165,7 +165,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Map<ClusterId, ClusterObserved> due = new LinkedHashMap<>();
     Stream.of(
             all.stream().filter(this::needsRecheck).limit(NEWS),
-            roundRobinBatcher.next(alone.getOrDefault(false, List.of()), ReadinessMonitor::id).stream(),
+            roundRobinBatcher
+                .next(alone.getOrDefault(false, List.of()), ReadinessMonitor::id)
+                .stream(),
             rarely.next(alone.getOrDefault(true, List.of()), ReadinessMonitor::id).stream())
         .flatMap(Function.identity())
         .filter(seen -> isSeen(seen) && !isActedOn(seen))
@@ -242,7 +244,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             && !seen.observations().cluster().paused()
             && !situation.apply(seen).circumstances().failoverRunning();
     return calm
-        && inspector.testAlterSystem(ownership(id(seen)).map(OwnershipResolver::idleServers).orElse(List.of()), maxAge);
+        && inspector.testAlterSystem(
+            ownership(id(seen)).map(OwnershipResolver::idleServers).orElse(List.of()), maxAge);
   }
 
   @Override
@@ -298,7 +301,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** A newly configured Patroni takes effect before the next check. */
   private Readiness ofDeclared(ClusterObserved seen) {
-    List<ServerInspection> servers = ownership(id(seen)).map(OwnershipResolver::servers).orElse(List.of());
+    List<ServerInspection> servers =
+        ownership(id(seen)).map(OwnershipResolver::servers).orElse(List.of());
     PatroniCluster unasked =
         PatroniCluster.unresponsive("it was just configured and has not been contacted yet");
     OwnershipResolver acts = new OwnershipResolver(servers, titles.apply(id(seen)), unasked);
@@ -334,11 +338,14 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * @param entitling adjusts the ownership record for an operation that is about to start
    */
   private Readiness check(
-      ClusterObserved seen, Function<Node, ServerInspection> inspecting, UnaryOperator<OwnershipRecord> entitling)
+      ClusterObserved seen,
+      Function<Node, ServerInspection> inspecting,
+      UnaryOperator<OwnershipRecord> entitling)
       throws InterruptedException {
     Cluster cluster = seen.observations().cluster();
     OwnershipResolver found = ownership(cluster, inspecting, entitling);
-    OwnershipResolver acts = holds.test(seen, found) ? found : ownership(cluster, inspecting, entitling);
+    OwnershipResolver acts =
+        holds.test(seen, found) ? found : ownership(cluster, inspecting, entitling);
     Readiness now = ReadinessTable.of(situation.apply(seen), deploymentFacts, acts, time.now());
     Optional<Readiness> last = latest(cluster.id());
     known.compute(cluster.id(), (id, before) -> after(seen, acts, before, now));
@@ -349,7 +356,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   private OwnershipResolver ownership(
-      Cluster cluster, Function<Node, ServerInspection> inspecting, UnaryOperator<OwnershipRecord> entitling)
+      Cluster cluster,
+      Function<Node, ServerInspection> inspecting,
+      UnaryOperator<OwnershipRecord> entitling)
       throws InterruptedException {
     Collection<ServerInspection> servers =
         parallelExecutor.begin(cluster.nodes(), inspecting::apply).await().values();
@@ -364,11 +373,13 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * Records a change only after two consecutive checks agree, to ignore short-lived sessions. The
    * initial findings are not recorded.
    */
-  private Known after(ClusterObserved seen, OwnershipResolver acts, @Nullable Known before, Readiness now) {
+  private Known after(
+      ClusterObserved seen, OwnershipResolver acts, @Nullable Known before, Readiness now) {
     Cluster cluster = seen.observations().cluster();
     boolean whole = isHealthy(seen) && isHealthy(watches.cluster(id(seen)).orElse(seen));
     if (before == null) {
-      return new Known(cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, now.findings());
+      return new Known(
+          cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, now.findings());
     }
     List<Finding> last = before.readiness().findings();
     List<Finding> began =
@@ -385,7 +396,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     List<Finding> told = new ArrayList<>(before.told());
     told.removeAll(ended);
     told.addAll(began);
-    return new Known(cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, List.copyOf(told));
+    return new Known(
+        cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, List.copyOf(told));
   }
 
   private static boolean in(List<Finding> findings, Finding one) {
@@ -393,7 +405,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   /** Only the leader instance records the event, to avoid duplicates. */
-  private void recordChange(Cluster cluster, Readiness now, List<Finding> began, List<Finding> ended) {
+  private void recordChange(
+      Cluster cluster, Readiness now, List<Finding> began, List<Finding> ended) {
     if (!leadership.leading()) {
       return;
     }

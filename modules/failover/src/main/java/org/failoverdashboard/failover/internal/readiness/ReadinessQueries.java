@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
@@ -18,10 +20,8 @@ import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
-import org.failoverdashboard.common.postgres.FileSettingsSql;
 
 /**
  * The read-only SQL queries behind the readiness checks. Each returns three text columns, defined
@@ -195,8 +195,12 @@ final class ReadinessQueries {
         Kind.SUBSCRIPTION,
         "select subname::text, datname::text, remedy from (%s) s"
             .formatted(FencingStandbyNames.EVERY_SUBSCRIPTION));
-    ask(Kind.UNHELD_ROLE, "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS));
-    ask(Kind.LOOSE_ROLE, "select owner, remedy, '' from (%s) l".formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS));
+    ask(
+        Kind.UNHELD_ROLE,
+        "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS));
+    ask(
+        Kind.LOOSE_ROLE,
+        "select owner, remedy, '' from (%s) l".formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS));
     // Of older WAL a checkpoint leaves what slots and wal_keep_size want (xlog.c, KeepLogSeg).
     ask(
         Kind.OLDEST_WAL,

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.postgresql.ssl.PGjdbcHostnameVerifier;
 
 /**

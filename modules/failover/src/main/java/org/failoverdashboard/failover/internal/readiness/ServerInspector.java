@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -20,7 +21,6 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.time.Time;
 
 /** Collects the facts for the readiness checks from one server, with timeouts. */
 final class ServerInspector {
@@ -96,7 +96,8 @@ final class ServerInspector {
   private ServerInspection inspect(Node node, Duration patience) {
     try {
       ServerInspection found =
-          connections.withNewConnection(node, patience, session -> ReadinessQueries.ask(session, node));
+          connections.withNewConnection(
+              node, patience, session -> ReadinessQueries.ask(session, node));
       List<Fact> onlyThere = found.inRecovery() ? List.of() : unlogged.of(node);
       return found.and(certificate(node)).and(onlyThere).and(settings.of(node));
     } catch (SQLException refused) {
@@ -107,7 +108,8 @@ final class ServerInspector {
   }
 
   private static ServerInspection refused(Node node, String sqlState, String message) {
-    return new ServerInspection(node, new ServerInspection.Refusal(sqlState, message), List.of(), List.of());
+    return new ServerInspection(
+        node, new ServerInspection.Refusal(sqlState, message), List.of(), List.of());
   }
 
   /** Asked now and then: certificates last for months. */

@@ -17,8 +17,8 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the role, database and subscription settings that bypass the {@link ConfigurationFence} of a replaced
- * primary. Only a rejoin reverts these catalog changes.
+ * Removes the role, database and subscription settings that bypass the {@link ConfigurationFence}
+ * of a replaced primary. Only a rejoin reverts these catalog changes.
  */
 final class CatalogFence {
   /** Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}. */
@@ -53,7 +53,10 @@ final class CatalogFence {
       union all select null, remedy from (%s) timeouts
       """
           .formatted(
-              ServerSettingsSql.OF_OWNERS, STARTED_OPEN, FencingStandbyNames.EVERY_SUBSCRIPTION, TIMEOUTS);
+              ServerSettingsSql.OF_OWNERS,
+              STARTED_OPEN,
+              FencingStandbyNames.EVERY_SUBSCRIPTION,
+              TIMEOUTS);
 
   /**
    * @param database in which it has to be made; null for any

@@ -61,7 +61,8 @@ final class CommitProbe {
    *
    * @param level its {@code synchronous_commit}
    */
-  static CommitOutcome tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
+  static CommitOutcome tryCommit(Connection connection, String level, Duration atMost)
+      throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("set statement_timeout = " + atMost.toMillis());
       CommitOutcome commitOutcome = tryCommit(statement, COMMIT.replace("{level}", level));

@@ -11,11 +11,11 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and existing sessions are terminated.
  *
  * <p>{@link CatalogFence} removes role and database settings that bypass both measures. {@link
- * FencedWriteDetector} detects sessions that bypass them or write only to unlogged tables; only stopping
- * the server prevents that. New connections stay allowed, because libpq would not try the next host
- * after a rejection (fe-connect.c, {@code PQconnectPoll}).
+ * FencedWriteDetector} detects sessions that bypass them or write only to unlogged tables; only
+ * stopping the server prevents that. New connections stay allowed, because libpq would not try the
+ * next host after a rejection (fe-connect.c, {@code PQconnectPoll}).
  */
 final class ConfigurationFence {
   /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
@@ -112,7 +112,8 @@ final class ConfigurationFence {
           .replace("{unread}", FileSettingsSql.PARSE_ERROR);
 
   private static final String UNREAD =
-      "select exists (select from pg_file_settings where %s)".formatted(FileSettingsSql.PARSE_ERROR);
+      "select exists (select from pg_file_settings where %s)"
+          .formatted(FileSettingsSql.PARSE_ERROR);
 
   /**
    * The synchronous replication settings of a server.
@@ -268,7 +269,10 @@ final class ConfigurationFence {
   static boolean makeWritable(Connection connection) throws SQLException {
     restoreSettings(connection);
     String closed = "select %s and not %s";
-    if (text(connection, closed.formatted(ServerSettingsSql.READ_ONLY, ServerSettingsSql.HAS_READ_WRITE_OVERRIDE))
+    if (text(
+            connection,
+            closed.formatted(
+                ServerSettingsSql.READ_ONLY, ServerSettingsSql.HAS_READ_WRITE_OVERRIDE))
         .equals("t")) {
       execute(connection, "alter system set default_transaction_read_only = off");
       execute(connection, RELOAD);
@@ -277,7 +281,8 @@ final class ConfigurationFence {
   }
 
   /** Changes {@code synchronous_standby_names} unless it was changed concurrently. */
-  void setSynchronousStandbys(Node node, String before, String names) throws NodeOperationException {
+  void setSynchronousStandbys(Node node, String before, String names)
+      throws NodeOperationException {
     sql.on(
         node,
         connection -> {

@@ -118,12 +118,13 @@ final class FencedWriteDetector {
    *     pg_rewind needs
    * @param last the previous baseline, or null
    */
-  WriteActivity check(Node node, boolean tries, @Nullable CommitBaseline last) throws NodeOperationException {
+  WriteActivity check(Node node, boolean tries, @Nullable CommitBaseline last)
+      throws NodeOperationException {
     return sql.on(node, connection -> check(connection, tries, last));
   }
 
-  private static WriteActivity check(Connection connection, boolean tries, @Nullable CommitBaseline last)
-      throws SQLException {
+  private static WriteActivity check(
+      Connection connection, boolean tries, @Nullable CommitBaseline last) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(since(last, reportsAutovacuum(connection)))) {
       if (!row.next()) {

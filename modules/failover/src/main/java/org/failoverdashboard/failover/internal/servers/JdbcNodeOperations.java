@@ -13,21 +13,22 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
-import org.failoverdashboard.core.plan.PromotionTimeoutException;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.PromotionTimeoutException;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Implements the node operations over JDBC. It handles promotion and test writes itself, and
- * delegates the rest to {@link WalReceiverControl}, {@link PrimaryConninfoEditor}, {@link ConfigurationFence} and {@link PrimaryQuiescer}.
+ * delegates the rest to {@link WalReceiverControl}, {@link PrimaryConninfoEditor}, {@link
+ * ConfigurationFence} and {@link PrimaryQuiescer}.
  */
 public final class JdbcNodeOperations implements NodeOperations {
   /** Faster polling would slow down the promotion on a small host. */
@@ -130,8 +131,17 @@ public final class JdbcNodeOperations implements NodeOperations {
   private final Time time;
 
   public JdbcNodeOperations(
-      NodeConnections connections, ObservedNodeState knowledge, WalSenderBlocker walSenderBlocker, Time time) {
-    this(connections, knowledge::isDown, knowledge::timeline, knowledge::minimumPosition, walSenderBlocker, time);
+      NodeConnections connections,
+      ObservedNodeState knowledge,
+      WalSenderBlocker walSenderBlocker,
+      Time time) {
+    this(
+        connections,
+        knowledge::isDown,
+        knowledge::timeline,
+        knowledge::minimumPosition,
+        walSenderBlocker,
+        time);
   }
 
   /** Creates an instance without known minimum WAL positions. */
@@ -167,7 +177,8 @@ public final class JdbcNodeOperations implements NodeOperations {
     this.time = time;
     this.fence = new ConfigurationFence(sql);
     this.walSenderBlocker = walSenderBlocker;
-    this.primaryQuiescer = new PrimaryQuiescer(sql, new VirtualThreadExecutor(Thread.ofVirtual().factory()), time);
+    this.primaryQuiescer =
+        new PrimaryQuiescer(sql, new VirtualThreadExecutor(Thread.ofVirtual().factory()), time);
     this.heldBefore = heldBefore;
   }
 
@@ -182,9 +193,11 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException, InterruptedException {
+  public StandbyPosition detach(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException {
     ParallelExecutor.Pending<String> insisting = primaryQuiescer.startWriterCheck(standby);
-    StandbyPosition standbyPosition = walReceiverControl.detach(standby, patience).checkedAgainst(heldBefore.apply(standby));
+    StandbyPosition standbyPosition =
+        walReceiverControl.detach(standby, patience).checkedAgainst(heldBefore.apply(standby));
     PrimaryQuiescer.rejectActiveWriters(insisting.await());
     return standbyPosition;
   }
@@ -199,7 +212,9 @@ public final class JdbcNodeOperations implements NodeOperations {
   public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience)
       throws NodeOperationException, InterruptedException {
     Node standby = cut.node();
-    return walReceiverControl.awaitPromotable(standby, patience).checkedAgainst(heldBefore.apply(standby));
+    return walReceiverControl
+        .awaitPromotable(standby, patience)
+        .checkedAgainst(heldBefore.apply(standby));
   }
 
   /**
@@ -270,7 +285,8 @@ public final class JdbcNodeOperations implements NodeOperations {
    * proof (PostgreSQL manual, 26.2.8.4).
    */
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) throws NodeOperationException {
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+      throws NodeOperationException {
     return sql.on(
         primary, patience, connection -> standbys ? commit(connection) : write(connection));
   }
@@ -372,7 +388,8 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public void setSynchronousStandbys(Node primary, String before, String names) throws NodeOperationException {
+  public void setSynchronousStandbys(Node primary, String before, String names)
+      throws NodeOperationException {
     fence.setSynchronousStandbys(primary, before, names);
   }
 

@@ -11,12 +11,12 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the physical replication slots of servers. */
@@ -207,7 +207,8 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
     return asked(connection, DROP_LOST, slot) | asked(connection, CREATE, slot, slot);
   }
 
-  private boolean asked(Node node, String question, String... parameters) throws NodeOperationException {
+  private boolean asked(Node node, String question, String... parameters)
+      throws NodeOperationException {
     return sql.on(node, connection -> asked(connection, question, parameters));
   }
 

@@ -10,14 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/** Runs SQL on a node in few round trips, and converts failures to {@link NodeOperationException}. */
+/**
+ * Runs SQL on a node in few round trips, and converts failures to {@link NodeOperationException}.
+ */
 public final class NodeSql {
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
@@ -42,7 +44,8 @@ public final class NodeSql {
     return on(node, ANSWER, work);
   }
 
-  <T> T on(Node node, Duration timeout, NodeConnections.Work<T> work) throws NodeOperationException {
+  <T> T on(Node node, Duration timeout, NodeConnections.Work<T> work)
+      throws NodeOperationException {
     return translateErrors(node, () -> connections.with(node, timeout, work));
   }
 

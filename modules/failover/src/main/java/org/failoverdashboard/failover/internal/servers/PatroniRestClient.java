@@ -26,6 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.failoverdashboard.common.network.ForbiddenAddresses;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
@@ -35,10 +39,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.common.network.TrustedCertificates;
-import org.failoverdashboard.common.network.ForbiddenAddresses;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +139,8 @@ public final class PatroniRestClient implements PatroniClient {
    * leader, so it is never sent to the failed primary's host, which could process it much later.
    */
   @Override
-  public PatroniResponse changeLeader(Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+  public PatroniResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
       throws InterruptedException {
     Map<String, @Nullable Object> body = new LinkedHashMap<>();
     boolean planned = wanted == DecisionOutcome.SWITCH_OVER;
@@ -179,7 +180,8 @@ public final class PatroniRestClient implements PatroniClient {
 
   /** {@code PATCH /config}. */
   @Override
-  public PatroniResponse patchConfig(Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
+  public PatroniResponse patchConfig(
+      Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
     List<Node> nodes =
         primaryFirst(cluster).stream()
@@ -340,7 +342,8 @@ public final class PatroniRestClient implements PatroniClient {
   private SSLContext trusting() throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, TrustedCertificates.of(inventory.tls().authorities()).getTrustManagers(), null);
+      context.init(
+          null, TrustedCertificates.of(inventory.tls().authorities()).getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException unusable) {
       throw new IOException("cannot load the CA certificates in FAILOVER_NODES_CA_FILE", unusable);

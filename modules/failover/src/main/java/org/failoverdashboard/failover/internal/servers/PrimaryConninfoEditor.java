@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.ConnectionString;
-import org.failoverdashboard.common.postgres.FileSettingsSql;
-import org.failoverdashboard.common.time.Time;
 import org.postgresql.util.PSQLException;
 
 /** Reads, repoints and restores the {@code primary_conninfo} of standbys. */
@@ -180,7 +180,8 @@ final class PrimaryConninfoEditor {
     }
   }
 
-  private static ConnectionString read(Node standby, String upstream) throws NodeOperationException {
+  private static ConnectionString read(Node standby, String upstream)
+      throws NodeOperationException {
     try {
       return ConnectionString.parse(upstream);
     } catch (IllegalArgumentException unreadable) {
@@ -229,7 +230,8 @@ final class PrimaryConninfoEditor {
   private boolean isAwaited(Node standby, String upstream, Node primary) {
     try {
       SynchronousSetting awaited =
-          SynchronousSetting.of(sql.onNewConnection(primary, connection -> text(connection, AWAITED)));
+          SynchronousSetting.of(
+              sql.onNewConnection(primary, connection -> text(connection, AWAITED)));
       if (awaited.needed() == 0) {
         return false;
       }
@@ -289,7 +291,8 @@ final class PrimaryConninfoEditor {
    *
    * @return whether the standby was switched to streaming without a slot
    */
-  private boolean leaveToAnother(String slot, Node standby, Node primary) throws NodeOperationException {
+  private boolean leaveToAnother(String slot, Node standby, Node primary)
+      throws NodeOperationException {
     String reader = reader(slot, primary);
     if (reader.isEmpty()
         || sql.on(standby, PrimaryConninfoEditor::isLetIn)
@@ -422,7 +425,9 @@ final class PrimaryConninfoEditor {
           failed.getCause() instanceof PSQLException error && error.getServerErrorMessage() != null;
       if (!rejected
           || !upstream.equals(
-              sql.on(standby, connection -> text(connection, "select " + JdbcNodeOperations.UPSTREAM)))) {
+              sql.on(
+                  standby,
+                  connection -> text(connection, "select " + JdbcNodeOperations.UPSTREAM)))) {
         throw failed;
       }
     }

@@ -10,22 +10,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stops writes on a primary for a switchover, and allows them again on rollback.
  *
- * <p>It applies the {@link ConfigurationFence} and terminates sessions until none is left. Settings that bypass
- * the fence cause a refusal beforehand, because catalog changes would replicate to the new primary.
- * If some sessions commit asynchronously, the primary is briefly monitored for further writes.
+ * <p>It applies the {@link ConfigurationFence} and terminates sessions until none is left. Settings
+ * that bypass the fence cause a refusal beforehand, because catalog changes would replicate to the
+ * new primary. If some sessions commit asynchronously, the primary is briefly monitored for further
+ * writes.
  */
 final class PrimaryQuiescer {
   private static final Duration POLL = Duration.ofMillis(2);
@@ -346,7 +347,8 @@ final class PrimaryQuiescer {
   static void rejectActiveWriters(Map<Node, String> looked) throws NodeOperationException {
     for (Map.Entry<Node, String> primary : looked.entrySet()) {
       if (primary.getValue().equals(RELEASED)) {
-        throw new NodeOperationException(false, primary.getKey().name() + ": " + RELEASED + " meanwhile");
+        throw new NodeOperationException(
+            false, primary.getKey().name() + ": " + RELEASED + " meanwhile");
       }
       if (!primary.getValue().isEmpty()) {
         throw new NodeOperationException(
@@ -376,7 +378,9 @@ final class PrimaryQuiescer {
         primary,
         connection -> {
           String stored = ConfigurationFence.settings(connection).names();
-          return stored != null && FencingStandbyNames.belongsToTerm(stored, term) && ConfigurationFence.makeWritable(connection);
+          return stored != null
+              && FencingStandbyNames.belongsToTerm(stored, term)
+              && ConfigurationFence.makeWritable(connection);
         });
   }
 }

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.ServerSlotState;
+import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -128,7 +128,8 @@ public final class ReplicationSlotReconciler {
             .filter(node -> node.current().isPresent())
             .map(node -> node.node())
             .toList();
-    Collection<ServerSlotState> servers = parallelExecutor.begin(answering, slots::read).await().values();
+    Collection<ServerSlotState> servers =
+        parallelExecutor.begin(answering, slots::read).await().values();
     noted(servers, ServerSlotState::upstream, feeding, upstreams);
     Map<NodeId, String> all = noted(servers, ServerSlotState::ownSlot, known, names);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), all);

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each node's last known replication slot name in the control database. */
 public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {

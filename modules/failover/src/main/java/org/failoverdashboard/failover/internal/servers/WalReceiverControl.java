@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
@@ -22,14 +25,11 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.monitoring.api.sql.StandbyTimelineSql;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops the WAL receivers of standbys and reads their final positions. {@link PrimaryConninfoEditor} reattaches
- * them.
+ * Stops the WAL receivers of standbys and reads their final positions. {@link
+ * PrimaryConninfoEditor} reattaches them.
  */
 final class WalReceiverControl {
   /** Faster polling would slow down the promotion on a small host. */
@@ -93,7 +93,8 @@ final class WalReceiverControl {
         else 0 end\
       """;
 
-  private static final String IS_PAUSED = "select " + ReplayProgress.STARTUP + " like '%/RecoveryPause'";
+  private static final String IS_PAUSED =
+      "select " + ReplayProgress.STARTUP + " like '%/RecoveryPause'";
 
   /** Time for a WAL receiver that was requested just before a pause to become visible. */
   private static final Duration RECEIVER_START = Duration.ofMillis(100);
@@ -149,10 +150,13 @@ final class WalReceiverControl {
    * Detaches a standby, normally in one round trip. Waits for the replay of local WAL, but not for
    * a paused standby or a long apply delay, whose receiver keeps running.
    */
-  StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException, InterruptedException {
+  StandbyPosition detach(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException {
     DetachStatus detachStatus =
         sql.on(
-            standby, connection -> read(connection, PrimaryConninfoEditor.upstreamIs(connection, ""), RELOAD));
+            standby,
+            connection ->
+                read(connection, PrimaryConninfoEditor.upstreamIs(connection, ""), RELOAD));
     long deadline = time.nanoTime() + patience.toNanos();
     while (!detachStatus.settled()
         && !detachStatus.paused()
@@ -184,7 +188,8 @@ final class WalReceiverControl {
    * standby that is waiting for WAL ignores the request (xlogrecovery.c, {@code
    * WaitForWALToBecomeAvailable}), and this method fails.
    */
-  StandbyPosition pause(Node standby, Duration timeout) throws NodeOperationException, InterruptedException {
+  StandbyPosition pause(Node standby, Duration timeout)
+      throws NodeOperationException, InterruptedException {
     sql.on(
         standby,
         connection -> {
@@ -223,7 +228,9 @@ final class WalReceiverControl {
         detachStatus.position(),
         timeline,
         detachStatus.paused(),
-        detachStatus.recovery().complete() ? StandbyPosition.Extent.WHOLE : StandbyPosition.Extent.REPLAYING,
+        detachStatus.recovery().complete()
+            ? StandbyPosition.Extent.WHOLE
+            : StandbyPosition.Extent.REPLAYING,
         detachStatus.recovery().heldUpBy(),
         detachStatus.receiving() ? detachStatus.from() : null);
   }
@@ -264,7 +271,8 @@ final class WalReceiverControl {
   }
 
   /** Does not reload, because that would repeat the archive requests. */
-  StandbyPosition awaitPromotable(Node standby, Duration patience) throws NodeOperationException, InterruptedException {
+  StandbyPosition awaitPromotable(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException {
     long deadline = time.nanoTime() + patience.toNanos();
     DetachStatus detachStatus = sql.on(standby, WalReceiverControl::read);
     while (detachStatus.recovery().heldUpBy() != null && time.nanoTime() - deadline < 0) {

@@ -17,31 +17,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.observers.LeaderElection;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */
@@ -82,7 +82,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   void instanceWithoutPasswordsYieldsLeadership() throws SQLException {
     AtomicBoolean opens = new AtomicBoolean();
     AtomicBoolean sees = new AtomicBoolean();
-    LeaderElection leaderElection = new LeaderElection(first, new Keyed(electorate().cluster(), opens), sees::get);
+    LeaderElection leaderElection =
+        new LeaderElection(first, new Keyed(electorate().cluster(), opens), sees::get);
 
     leaderElection.renew();
     second.renew();
@@ -171,12 +172,14 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
     second.renew();
 
-    assertRefused(() -> ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
+    assertRefused(
+        () -> ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
     assertRefused(() -> ledger(first).publish(claim, heir, true));
     assertRefused(() -> ledger(first).completed(claim));
     assertThat(number("select count(*) from failover_step")).isZero();
 
-    ledger(second).recordIntent(carriedOnBy(second, claim), Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    ledger(second)
+        .recordIntent(carriedOnBy(second, claim), Map.of(FailoverStep.PROMOTE, List.of(heir)));
     assertThat(number("select count(*) from failover_step")).isEqualTo(1);
   }
 
@@ -197,7 +200,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
                 Map.of(old.id(), "the old, \"{one}"),
                 List.of("ROLE \"a,b\"")),
             true,
-            new ManualFailoverRequest(Actor.person("ops"), "it burns", heir.id(), Set.of("cool-down")));
+            new ManualFailoverRequest(
+                Actor.person("ops"), "it burns", heir.id(), Set.of("cool-down")));
 
     ledger(first).claim(UUID.randomUUID(), UUID.randomUUID(), ordered, decision(), first.token());
 
@@ -271,7 +275,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
     assertThat(first.leading()).isTrue();
     assertThat(first.token()).isGreaterThan(claim.token());
-    assertRefused(() -> ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
+    assertRefused(
+        () -> ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
     assertRefused(() -> ledger(first).publish(claim, heir, true));
     assertRefused(() -> ledger(first).adopt(cluster(), heir.id(), claim.token()));
     assertThat(number("select count(*) from failover_step")).isZero();
@@ -427,7 +432,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
       RejoinCandidate left = ledger.rejoinCandidates().getFirst();
       assertThat(left)
-          .isEqualTo(new RejoinCandidate(null, null, adopted.id(), 1, heir.id(), old.id(), false, false));
+          .isEqualTo(
+              new RejoinCandidate(null, null, adopted.id(), 1, heir.id(), old.id(), false, false));
       assertThat(ledger.markRejoined(left)).isTrue();
       assertThat(ledger.markRejoined(left)).as("a second time").isFalse();
       assertThat(ledger.rejoinCandidates()).isEmpty();
@@ -464,14 +470,16 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
       FailoverClaim claim =
           ledger.claim(UUID.randomUUID(), UUID.randomUUID(), at, decision(), first.token());
       ledger.recordDetachIntent(claim, Map.of(heir, "host=old"));
-      ledger.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir), FailoverStep.FENCE, List.of(old)));
+      ledger.recordIntent(
+          claim, Map.of(FailoverStep.PROMOTE, List.of(heir), FailoverStep.FENCE, List.of(old)));
       ledger.publish(claim, heir, true);
       ledger.completed(claim);
       first.renew();
       Cluster after = at.cluster().withTerm(claim.term(), heir.id());
       ledger.intendFence(after, old, first.token());
       ledger.intendFollow(after, spare, first.token());
-      new JdbcVoteStore(database, "here").castAndRead(after.id(), old.id(), lost(Diagnosis.Kind.HEALTHY));
+      new JdbcVoteStore(database, "here")
+          .castAndRead(after.id(), old.id(), lost(Diagnosis.Kind.HEALTHY));
     }
 
     assertThat(number(ROOM_TAKEN)).isEqualTo(before);
@@ -553,7 +561,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   private static FailoverClaim carriedOnBy(LeaderLease lease, FailoverClaim claim) {
-    return new FailoverClaim(claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
+    return new FailoverClaim(
+        claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
   }
 
   private static final class NoSecretKey implements SecretCipher {

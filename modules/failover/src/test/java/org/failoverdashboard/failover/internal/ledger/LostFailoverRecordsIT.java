@@ -105,7 +105,9 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
     ledger.running(first.token());
 
-    assertThat(ledger.rejoinCandidates()).extracting(RejoinCandidate::node).containsExactly(old.id());
+    assertThat(ledger.rejoinCandidates())
+        .extracting(RejoinCandidate::node)
+        .containsExactly(old.id());
     assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
         .isEqualTo(1);
   }
@@ -131,14 +133,17 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
     assertThat(ledger.running(first.token())).isEmpty();
 
-    assertThat(ledger.rejoinCandidates()).extracting(RejoinCandidate::node).containsExactly(old.id());
+    assertThat(ledger.rejoinCandidates())
+        .extracting(RejoinCandidate::node)
+        .containsExactly(old.id());
     assertThat(published).containsExactly(heir.id());
     assertThat(recovered).hasSize(1);
   }
 
   @Test
   void restoresLostStepsBeforeResuming() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first, new FixedInventory(cluster().withTerm(1, old.id())));
+    JdbcFailoverRepository ledger =
+        ledger(first, new FixedInventory(cluster().withTerm(1, old.id())));
     FailoverClaim claim = claim(ledger, first);
     ledger.recordDetachIntent(claim, Map.of(heir, "host=old"));
     ledger.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
@@ -176,7 +181,8 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
     first.release();
     second.renew();
     JdbcFailoverRepository other = ledger(second, new FixedInventory(cluster()));
-    other.recordIntent(other.running(second.token()).getFirst(), Map.of(FailoverStep.PROMOTE, List.of(spare)));
+    other.recordIntent(
+        other.running(second.token()).getFirst(), Map.of(FailoverStep.PROMOTE, List.of(spare)));
     second.release();
     first.renew();
 

@@ -7,10 +7,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverLogException.Kind;
@@ -23,8 +25,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Two test instances that compete for the lease of one control database. */
@@ -57,7 +57,8 @@ abstract class TwoInstancesFixture extends OneCluster {
     return claim(ledger(lease), lease);
   }
 
-  FailoverClaim claim(JdbcFailoverRepository ledger, LeaderLease lease) throws FailoverLogException {
+  FailoverClaim claim(JdbcFailoverRepository ledger, LeaderLease lease)
+      throws FailoverLogException {
     return ledger.claim(
         UUID.randomUUID(), UUID.randomUUID(), electorate(), decision(), lease.token());
   }
@@ -97,7 +98,13 @@ abstract class TwoInstancesFixture extends OneCluster {
             false,
             0);
     return new PreFailoverTopology(
-        cluster, old.id(), new Lsn(1000), 1, new SynchronousCommitConfig("", "on", List.of()), false, null);
+        cluster,
+        old.id(),
+        new Lsn(1000),
+        1,
+        new SynchronousCommitConfig("", "on", List.of()),
+        false,
+        null);
   }
 
   static Decision decision() {

@@ -10,17 +10,17 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService.MoveScope;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
-import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService.MoveScope;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,9 @@ class DefaultRegionMoveServiceTest {
         IntStream.range(0, each.size()).mapToObj(i -> member(i, each.get(i))).toList();
 
     assertThat(RegionMoveExecutor.concurrencyLimit(moved)).isEqualTo(atOnce);
-    assertThat(RegionMoveExecutor.concurrencyLimit(moved.reversed())).as("in any order").isEqualTo(atOnce);
+    assertThat(RegionMoveExecutor.concurrencyLimit(moved.reversed()))
+        .as("in any order")
+        .isEqualTo(atOnce);
   }
 
   /** Cluster 1 is at home in eu, and was a guest in uk when that was emptied as well. */
@@ -118,7 +120,9 @@ class DefaultRegionMoveServiceTest {
     assertThatThrownBy(() -> DefaultRegionMoveService.evacuatedClusters(UK, closing, closing))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("uk was evacuated together with eu");
-    assertThat(DefaultRegionMoveService.evacuatedClusters(new MoveScope("domain", List.of("uk"), true), closing, closing))
+    assertThat(
+            DefaultRegionMoveService.evacuatedClusters(
+                new MoveScope("domain", List.of("uk"), true), closing, closing))
         .as("eu may have left the domain since")
         .containsExactly(home(1));
   }
@@ -134,7 +138,8 @@ class DefaultRegionMoveServiceTest {
             move(Kind.EVACUATE, 2, "uk", State.MOVED, onItsWay, home(2)));
     MoveScope domain = new MoveScope("domain", List.of("eu", "uk"), true);
 
-    assertThat(DefaultRegionMoveService.evacuatedClusters(domain, closing, closing)).containsExactly(own, home(2));
+    assertThat(DefaultRegionMoveService.evacuatedClusters(domain, closing, closing))
+        .containsExactly(own, home(2));
   }
 
   private static List<Home> away(Stored closing, Stored... others) {

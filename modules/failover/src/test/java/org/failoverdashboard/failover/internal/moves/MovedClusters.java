@@ -15,6 +15,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.MassFailureDetector;
@@ -23,18 +27,18 @@ import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
-import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
-import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.fixtures.ReadyDatabase;
@@ -51,12 +55,8 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -228,10 +228,24 @@ abstract class MovedClusters extends ThreeClusters {
             () -> {});
     moves =
         new DefaultRegionMoveService(
-            inventory, watching, snapshotFactory, PreflightChecks.NONE, new Away(), store, emitter, ids);
+            inventory,
+            watching,
+            snapshotFactory,
+            PreflightChecks.NONE,
+            new Away(),
+            store,
+            emitter,
+            ids);
     schedule =
         new RegionMoveExecutor(
-            moves, store, orders, inventory, watching, snapshotFactory, PreflightChecks.NONE, watching);
+            moves,
+            store,
+            orders,
+            inventory,
+            watching,
+            snapshotFactory,
+            PreflightChecks.NONE,
+            watching);
   }
 
   private ClusterObserved seen(int number) {

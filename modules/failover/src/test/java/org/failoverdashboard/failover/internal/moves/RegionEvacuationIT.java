@@ -8,12 +8,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.junit.jupiter.api.Test;
 
@@ -224,7 +224,9 @@ final class RegionEvacuationIT extends MovedClusters {
 
   @Test
   void previewShowsARefusal() throws SQLException {
-    assertThat(foresee(Kind.EVACUATE)).extracting(ClusterMovePreview::target).contains("us1", "us2", "us3");
+    assertThat(foresee(Kind.EVACUATE))
+        .extracting(ClusterMovePreview::target)
+        .contains("us1", "us2", "us3");
 
     UUID id = begin(Kind.EVACUATE);
 
@@ -247,7 +249,8 @@ final class RegionEvacuationIT extends MovedClusters {
 
   @Test
   void previewShowsClustersThatForbidDrills() {
-    RegionMoveService.Request drill = new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
+    RegionMoveService.Request drill =
+        new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
 
     assertThat(moves.preview(drill))
         .extracting(ClusterMovePreview::blockedBy)
@@ -261,7 +264,11 @@ final class RegionEvacuationIT extends MovedClusters {
     silent.add(away(1));
 
     assertThat(foresee(Kind.RETURN))
-        .extracting(ClusterMovePreview::cluster, ClusterMovePreview::target, ClusterMovePreview::blockedBy, ClusterMovePreview::lost)
+        .extracting(
+            ClusterMovePreview::cluster,
+            ClusterMovePreview::target,
+            ClusterMovePreview::blockedBy,
+            ClusterMovePreview::lost)
         .containsExactly(
             tuple("c1", "eu1", null, true),
             tuple("c2", "eu2", null, false),

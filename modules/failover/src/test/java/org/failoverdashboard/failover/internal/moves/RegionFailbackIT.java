@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -185,7 +185,8 @@ final class RegionFailbackIT extends MovedClusters {
     leaves("eu", THIRD);
     leaves("ap", THIRD);
     silent.add(home(1));
-    RegionMoveService.Request all = new RegionMoveService.Request(Kind.RETURN, "eu", true, "all is well");
+    RegionMoveService.Request all =
+        new RegionMoveService.Request(Kind.RETURN, "eu", true, "all is well");
     UUID back = moves.begin(all, ANN, Set.of("ann"), null);
 
     leaves("ap", away(1));
@@ -203,8 +204,11 @@ final class RegionFailbackIT extends MovedClusters {
     homeOfThird = "ap";
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
     execute("update node set region_code = 'ap' where id = '%s'".formatted(home(3)));
-    RegionMoveService.Request all = new RegionMoveService.Request(Kind.EVACUATE, "eu", true, "new racks");
-    assertThat(foresee(Kind.EVACUATE)).extracting(ClusterMovePreview::cluster).containsExactly("c1", "c2");
+    RegionMoveService.Request all =
+        new RegionMoveService.Request(Kind.EVACUATE, "eu", true, "new racks");
+    assertThat(foresee(Kind.EVACUATE))
+        .extracting(ClusterMovePreview::cluster)
+        .containsExactly("c1", "c2");
     assertThat(moves.preview(all))
         .extracting(ClusterMovePreview::target)
         .containsExactly("us1", "us2", "us3");
@@ -237,7 +241,8 @@ final class RegionFailbackIT extends MovedClusters {
     third();
     leaves("eu", THIRD);
     leaves("ap", away(1));
-    RegionMoveService.Request all = new RegionMoveService.Request(Kind.RETURN, "eu", true, "all is well");
+    RegionMoveService.Request all =
+        new RegionMoveService.Request(Kind.RETURN, "eu", true, "all is well");
 
     assertThat(moves.preview(all)).extracting(ClusterMovePreview::target).containsExactly("eu1");
     UUID back = moves.begin(all, ANN, Set.of("ann"), null);
@@ -397,7 +402,8 @@ final class RegionFailbackIT extends MovedClusters {
     atPatroni.add(cluster(2));
     empty();
     begin(Kind.RETURN);
-    RegionMoveService.Request drill = new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
+    RegionMoveService.Request drill =
+        new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
     moves.begin(drill, ANN, Set.of("ann"), null);
     schedule.reconcile();
     schedule.reconcile();

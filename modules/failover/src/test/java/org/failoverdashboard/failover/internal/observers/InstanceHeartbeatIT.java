@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.RunningInstance;
-import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.failover.internal.OneCluster;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

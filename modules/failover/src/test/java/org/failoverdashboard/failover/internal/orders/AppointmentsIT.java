@@ -13,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -22,12 +26,12 @@ import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
-import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.domain.ScheduleDecision;
-import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
+import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.fixtures.FixedInventory;
@@ -41,15 +45,11 @@ import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.WriteStatus;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,11 +69,13 @@ class AppointmentsIT extends LeaderClusterFixture {
   void submitsOnceWithinTheWindow() throws SQLException {
     ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(database, history);
     UUID early = appointment(store, 10, 20);
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window()).isEqualTo(ScheduleDecision.Window.AHEAD);
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
+        .isEqualTo(ScheduleDecision.Window.AHEAD);
     assertThatThrownBy(() -> keep(early)).isInstanceOf(InventoryConflictException.class);
 
     control.execute("update appointment set begins_at = clock_timestamp() - interval '1 s'");
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window()).isEqualTo(ScheduleDecision.Window.OPEN);
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
+        .isEqualTo(ScheduleDecision.Window.OPEN);
     UUID order = keep(early);
 
     assertThat(keep(early)).as("by another leader, who saw it open").isEqualTo(order);
@@ -84,7 +86,8 @@ class AppointmentsIT extends LeaderClusterFixture {
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
 
     UUID late = appointment(store, -10, 0);
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window()).isEqualTo(ScheduleDecision.Window.OVER);
+    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
+        .isEqualTo(ScheduleDecision.Window.OVER);
     assertThatThrownBy(() -> keep(late)).isInstanceOf(InventoryConflictException.class);
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(order);
   }
@@ -110,7 +113,11 @@ class AppointmentsIT extends LeaderClusterFixture {
     appointments.reconcile();
     assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     lease.renew();
-    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
+    ledger()
+        .recordResult(
+            ledger().pendingOperations().getFirst(),
+            decision(DecisionOutcome.REFUSE),
+            lease.token());
 
     appointments.reconcile();
     assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
@@ -122,12 +129,15 @@ class AppointmentsIT extends LeaderClusterFixture {
     assertThat(appointments.find(id).orElseThrow().operation()).isEqualTo(again);
     complete(claim(again));
     appointments.reconcile();
-    assertThat(state(appointments, id)).as("carried out once").isEqualTo(ScheduledSwitchover.State.KEPT);
+    assertThat(state(appointments, id))
+        .as("carried out once")
+        .isEqualTo(ScheduledSwitchover.State.KEPT);
   }
 
   /** It failed over without its last second, to a standby that was behind. */
   @Test
-  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord() throws SQLException, FailoverLogException {
+  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
+      throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
     appointments.reconcile();
@@ -147,7 +157,11 @@ class AppointmentsIT extends LeaderClusterFixture {
     DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
     appointments.reconcile();
-    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
+    ledger()
+        .recordResult(
+            ledger().pendingOperations().getFirst(),
+            decision(DecisionOutcome.REFUSE),
+            lease.token());
     control.execute("update appointment set ends_at = clock_timestamp() + interval '50 s'");
 
     appointments.reconcile();
@@ -231,10 +245,25 @@ class AppointmentsIT extends LeaderClusterFixture {
             new ClusterId(CLUSTER), "orders", policy, List.of(old, home), 0, old.id(), false, 0);
     Observation answer =
         new Observation(
-            home.id(), "here", Instant.EPOCH, 0, new ProbeResult.Answered(FakeLeaderInstance.state(true)));
+            home.id(),
+            "here",
+            Instant.EPOCH,
+            0,
+            new ProbeResult.Answered(FakeLeaderInstance.state(true)));
     NodeObservations streams =
         new NodeObservations(
-            home, answer, answer, null, null, null, WriteStatus.UNKNOWN, null, null, null, 0L, null);
+            home,
+            answer,
+            answer,
+            null,
+            null,
+            null,
+            WriteStatus.UNKNOWN,
+            null,
+            null,
+            null,
+            0L,
+            null);
     watched =
         List.of(
             new ClusterObserved(

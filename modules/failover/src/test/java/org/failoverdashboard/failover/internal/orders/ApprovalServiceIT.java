@@ -10,8 +10,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -25,19 +32,12 @@ import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
 import org.failoverdashboard.fixtures.FixedInventory;
-import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,7 +113,8 @@ class ApprovalServiceIT extends OneCluster {
 
   @Test
   void requesterCannotApprove() {
-    UUID id = orders().submit(failover(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
+    UUID id =
+        orders().submit(failover(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
 
     assertThat(assess(id, "ann").yours()).isTrue();
     assertThat(assess(id, "bob").yours()).isFalse();

@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
@@ -23,11 +26,8 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
-import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
@@ -154,7 +154,11 @@ class OperationsIT extends LeaderClusterFixture {
   void refusedOperationCannotStart() throws FailoverLogException {
     UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
-    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
+    ledger()
+        .recordResult(
+            ledger().pendingOperations().getFirst(),
+            decision(DecisionOutcome.REFUSE),
+            lease.token());
 
     assertThat(operation(id).state()).isEqualTo(State.REFUSED);
     assertThat(operation(id).outcome()).isEqualTo("because");
@@ -288,7 +292,9 @@ class OperationsIT extends LeaderClusterFixture {
             "a failover completed after this request; check the current primary and"
                 + " request the switchover again if needed");
     UUID again = orders().submit(switchover(null, "maintenance"), ADMIN, null);
-    assertThat(ledger().pendingOperations()).extracting(PendingOperation::id).containsExactly(again);
+    assertThat(ledger().pendingOperations())
+        .extracting(PendingOperation::id)
+        .containsExactly(again);
   }
 
   @Test
@@ -299,7 +305,9 @@ class OperationsIT extends LeaderClusterFixture {
 
     ledger().abandoned(failover, "the primary is back");
 
-    assertThat(ledger().pendingOperations()).extracting(PendingOperation::id).containsExactly(anywhere);
+    assertThat(ledger().pendingOperations())
+        .extracting(PendingOperation::id)
+        .containsExactly(anywhere);
   }
 
   @Test
@@ -308,7 +316,9 @@ class OperationsIT extends LeaderClusterFixture {
     UUID there = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
     complete(failover);
 
-    assertThat(ledger().pendingOperations()).extracting(PendingOperation::id).containsExactly(there);
+    assertThat(ledger().pendingOperations())
+        .extracting(PendingOperation::id)
+        .containsExactly(there);
   }
 
   @Test
@@ -356,7 +366,11 @@ class OperationsIT extends LeaderClusterFixture {
   @Test
   void listsOperationsNewestFirst() throws FailoverLogException {
     UUID first = orders().submit(switchover("heir", "one"), ADMIN, null);
-    ledger().recordResult(ledger().pendingOperations().getFirst(), decision(DecisionOutcome.REFUSE), lease.token());
+    ledger()
+        .recordResult(
+            ledger().pendingOperations().getFirst(),
+            decision(DecisionOutcome.REFUSE),
+            lease.token());
     UUID second = orders().submit(switchover("heir", "two"), ADMIN, null);
 
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(second, first);

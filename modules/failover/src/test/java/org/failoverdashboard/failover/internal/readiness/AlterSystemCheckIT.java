@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
@@ -24,19 +26,17 @@ import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
-import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
+import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,7 +122,8 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
           assertThat(finding.node()).isEqualTo(standby.name());
           assertThat(finding.consequence()).contains("postgresql.auto.conf", "Permission denied");
         });
-    assertThat(watch.cached(ORDERS).standbyBlocker(node(standby), Severity::forbidsFailover)).isPresent();
+    assertThat(watch.cached(ORDERS).standbyBlocker(node(standby), Severity::forbidsFailover))
+        .isPresent();
 
     permit("rw-------");
     ahead = ahead.plusMinutes(1);
@@ -181,7 +182,8 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
   }
 
   private void hold() throws SQLException {
-    OwnershipMarker ownershipMarker = new OwnershipMarker(INSTALLATION, ORDERS.value(), 0, 1, "here");
+    OwnershipMarker ownershipMarker =
+        new OwnershipMarker(INSTALLATION, ORDERS.value(), 0, 1, "here");
     try (Connection connection = connections.connect(node(primary))) {
       assertThat(OwnershipMarkerWriter.write(connection, "", ownershipMarker.text())).isTrue();
     }
@@ -205,7 +207,9 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
     return FakeLeaderInstance.seen(
         cluster,
         Diagnosis.Kind.HEALTHY,
-        node -> FakeLeaderInstance.answered(node, FakeLeaderInstance.state(node.name().equals(standby.name()))));
+        node ->
+            FakeLeaderInstance.answered(
+                node, FakeLeaderInstance.state(node.name().equals(standby.name()))));
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
@@ -22,7 +23,6 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -33,8 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class OwnershipMarkerWriterIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final OwnershipMarker OURS = new OwnershipMarker(new UUID(1, 1), new UUID(3, 3), 0, 7, "o'ne");
-  private static final OwnershipMarker THEIRS = new OwnershipMarker(new UUID(2, 2), new UUID(3, 3), 1, 3, "two");
+  private static final OwnershipMarker OURS =
+      new OwnershipMarker(new UUID(1, 1), new UUID(3, 3), 0, 7, "o'ne");
+  private static final OwnershipMarker THEIRS =
+      new OwnershipMarker(new UUID(2, 2), new UUID(3, 3), 1, 3, "two");
 
   @TempDir private static Path directory;
   private static LabCluster cluster;
@@ -145,17 +147,18 @@ final class OwnershipMarkerWriterIT {
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
       ServerInspection found =
           connections.withNewConnection(
-              node(server),
-              PATIENCE,
-              connection -> ReadinessQueries.ask(connection, node(server)));
+              node(server), PATIENCE, connection -> ReadinessQueries.ask(connection, node(server)));
       return found.all(kind).map(Fact::name).toList();
     }
   }
 
-  private static boolean write(String role, String before, OwnershipMarker ownershipMarker) throws SQLException {
+  private static boolean write(String role, String before, OwnershipMarker ownershipMarker)
+      throws SQLException {
     try (LabServers.Connections connections = new LabServers.Connections(role, "a")) {
       return connections.withNewConnection(
-          node(primary), PATIENCE, connection -> OwnershipMarkerWriter.write(connection, before, ownershipMarker.text()));
+          node(primary),
+          PATIENCE,
+          connection -> OwnershipMarkerWriter.write(connection, before, ownershipMarker.text()));
     }
   }
 }

@@ -14,11 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
@@ -27,25 +31,21 @@ import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
 import org.failoverdashboard.failover.api.ReadinessChanged;
-import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
+import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
-import org.failoverdashboard.failover.internal.orders.OperationValidator;
 import org.failoverdashboard.failover.internal.orders.OperationPreview;
+import org.failoverdashboard.failover.internal.orders.OperationValidator;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -196,9 +196,15 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     Actor ann = Actor.person("ann");
     FailoverCircuitBreaker brake =
         new FailoverCircuitBreaker(
-            new MassFailureDetector(MassFailureDetector.Limits.DEFAULT), List::of, this, emitter, ann, this);
+            new MassFailureDetector(MassFailureDetector.Limits.DEFAULT),
+            List::of,
+            this,
+            emitter,
+            ann,
+            this);
     JdbcVoteStore jdbcVoteStore = new JdbcVoteStore(new PGSimpleDataSource(), "here");
-    SnapshotFactory snapshotFactory = new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, brake, this);
+    SnapshotFactory snapshotFactory =
+        new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, brake, this);
 
     Decision decision =
         new OperationPreview(this, snapshotFactory, watch, PatroniClient.NONE)

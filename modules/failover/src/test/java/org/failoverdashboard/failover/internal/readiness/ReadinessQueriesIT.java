@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -30,9 +32,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
-import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -151,7 +151,10 @@ final class ReadinessQueriesIT {
       report.setAutoCommit(false);
       report.createStatement().execute("select from reported");
       execute(primary, "set synchronous_commit = local", "drop table reported");
-      awaitAnswer(standby, "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT), "t");
+      awaitAnswer(
+          standby,
+          "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
+          "t");
 
       assertThat(facts(inspect(standby, "actor", "a"), Kind.REPLAY))
           .extracting(Fact::more)
@@ -197,7 +200,8 @@ final class ReadinessQueriesIT {
       shop.createStatement().execute("create unlogged table baskets ()");
     }
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
-      UnloggedTableFinder tables = new UnloggedTableFinder(connections, Thread::new, new SystemTime());
+      UnloggedTableFinder tables =
+          new UnloggedTableFinder(connections, Thread::new, new SystemTime());
       List<Fact> found = tables.of(node(primary));
       long limit = System.nanoTime() + PATIENCE.toNanos();
       while (found.isEmpty() && System.nanoTime() - limit < 0) {
@@ -555,7 +559,8 @@ final class ReadinessQueriesIT {
     return found.facts().stream().filter(fact -> fact.kind() == kind).toList();
   }
 
-  private static ServerInspection inspect(LabNode lab, String user, String password) throws SQLException {
+  private static ServerInspection inspect(LabNode lab, String user, String password)
+      throws SQLException {
     try (LabServers.Connections connections = new LabServers.Connections(user, password)) {
       return connections.withNewConnection(
           node(lab), PATIENCE, connection -> ReadinessQueries.ask(connection, node(lab)));

@@ -78,7 +78,8 @@ final class ConfigurationFenceIT extends OldPrimary {
     String before = Files.readString(file);
     Files.writeString(file, before + "\nport = = 1\n");
 
-    assertThatThrownBy(() -> servers.fencePermanently(node(old))).hasMessageContaining("syntax error");
+    assertThatThrownBy(() -> servers.fencePermanently(node(old)))
+        .hasMessageContaining("syntax error");
     assertThatThrownBy(() -> servers.quiesce(node(old), 1, Duration.ofSeconds(1)))
         .hasMessageContaining("syntax error");
     servers.unfence(node(old));
@@ -253,7 +254,8 @@ final class ConfigurationFenceIT extends OldPrimary {
     String[] insisting = {"begin read write", "insert into t values (1)", "commit"};
     try (LabServers.Connections observers =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
-      JdbcNodeOperations returned = new JdbcNodeOperations(observers, node -> false, node -> 1, time);
+      JdbcNodeOperations returned =
+          new JdbcNodeOperations(observers, node -> false, node -> 1, time);
       assertThatThrownBy(() -> returned.quiesce(node(old), 1, PATIENCE))
           .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining("synchronous_commit = off, which overrides ALTER SYSTEM");

@@ -21,16 +21,19 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
-import org.failoverdashboard.core.plan.PromotionTimeoutException;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.NodeOperations.Promoted;
+import org.failoverdashboard.core.plan.PromotionTimeoutException;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
+import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -42,9 +45,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -412,7 +412,10 @@ final class JdbcNodeOperationsIT {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");
       execute(old, "drop table seen");
-      awaitAnswer(other, "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT), "t");
+      awaitAnswer(
+          other,
+          "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
+          "t");
       old.server().killHost();
       walReceiverControl.detach(node(chosen), PATIENCE);
       walReceiverControl.detach(node(other), PATIENCE);

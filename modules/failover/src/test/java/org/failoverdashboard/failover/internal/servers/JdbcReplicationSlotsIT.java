@@ -22,24 +22,24 @@ import java.util.concurrent.Future;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
-import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.ServerSlotState;
+import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -102,7 +102,8 @@ final class JdbcReplicationSlotsIT {
     assertThat(cluster.awaitStreaming(old)).isTrue();
     assertThat(slotsOf(old)).containsExactlyInAnyOrder(slot(chosen), slot(behind));
     assertThat(slotsOf(chosen)).containsExactlyInAnyOrder(slot(old), slot(behind));
-    JdbcNodeOperations servers = new JdbcNodeOperations(connections, node -> false, node -> 1, time);
+    JdbcNodeOperations servers =
+        new JdbcNodeOperations(connections, node -> false, node -> 1, time);
     WalReceiverControl walReceiverControl = servers.receivers();
     String upstream = servers.upstream(node(behind)).connection();
     walReceiverControl.detach(node(behind), PATIENCE);
@@ -127,7 +128,8 @@ final class JdbcReplicationSlotsIT {
   void createsSlotWhileNewPrimaryAwaitsStandby() throws Exception {
     execute(chosen, "alter system set synchronous_standby_names = '*'");
     execute(chosen, "select pg_reload_conf()");
-    JdbcNodeOperations servers = new JdbcNodeOperations(connections, node -> false, node -> 1, time);
+    JdbcNodeOperations servers =
+        new JdbcNodeOperations(connections, node -> false, node -> 1, time);
     WalReceiverControl walReceiverControl = servers.receivers();
     String upstream = servers.upstream(node(behind)).connection();
     old.server().killHost();
@@ -197,9 +199,14 @@ final class JdbcReplicationSlotsIT {
   }
 
   private void turnBehindTo(LabNode upstream) throws Exception {
-    PrimaryConninfoEditor conninfoEditor = new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
+    PrimaryConninfoEditor conninfoEditor =
+        new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     conninfoEditor.repoint(
-        node(behind), conninfoEditor.upstream(node(behind)).connection(), node(upstream), 0, PATIENCE);
+        node(behind),
+        conninfoEditor.upstream(node(behind)).connection(),
+        node(upstream),
+        0,
+        PATIENCE);
     awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
   }
 
@@ -218,7 +225,8 @@ final class JdbcReplicationSlotsIT {
 
   @Test
   void streamsWithoutSlotWhenSlotsAreExhausted() throws Exception {
-    PrimaryConninfoEditor conninfoEditor = new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
+    PrimaryConninfoEditor conninfoEditor =
+        new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     String upstream = conninfoEditor.upstream(node(behind)).connection();
     new WalReceiverControl(sql, node -> 1, time).detach(node(behind), PATIENCE);
     execute(chosen, "select pg_promote()");
@@ -239,7 +247,8 @@ final class JdbcReplicationSlotsIT {
   void secondStandbyWithSameSlotNameStreamsWithoutSlot() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
-    PrimaryConninfoEditor conninfoEditor = new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
+    PrimaryConninfoEditor conninfoEditor =
+        new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     String upstream = conninfoEditor.upstream(node(behind)).connection();
     new WalReceiverControl(sql, node -> 1, time).detach(node(behind), PATIENCE);
     execute(behind, "alter system set primary_slot_name = '" + slot(chosen) + "'");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
@@ -25,7 +26,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +90,9 @@ class PatroniRestClientTest implements Inventory {
 
   @Test
   void sendsOperationInDocumentedFormat() throws InterruptedException {
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, cluster.nodes().getLast()))
+    assertThat(
+            rest.changeLeader(
+                cluster, DecisionOutcome.SWITCH_OVER, KNOWN, cluster.nodes().getLast()))
         .isEqualTo(new PatroniResponse(true, true, "Successfully switched over to \"n2\""));
     rest.changeLeader(cluster, DecisionOutcome.FAIL_OVER, KNOWN, cluster.nodes().getLast());
     rest.pause(cluster, true);
@@ -145,7 +147,8 @@ class PatroniRestClientTest implements Inventory {
         new PatroniApi(false, patroni.port(), "op", null)
             .withSecret(PatroniApi.secret(List.of("127.0.0.1"), "s:t"));
 
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null).done()).isFalse();
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null).done())
+        .isFalse();
     assertThat(patroni.asked).isEmpty();
     assertThat(rest.status(cluster).silence()).as("questions need none").isNull();
   }
@@ -155,7 +158,8 @@ class PatroniRestClientTest implements Inventory {
   void doesNotSendFailoverToFailedPrimary() throws InterruptedException {
     Cluster lost = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
 
-    PatroniResponse patroniResponse = rest.changeLeader(lost, DecisionOutcome.FAIL_OVER, KNOWN, lost.nodes().getLast());
+    PatroniResponse patroniResponse =
+        rest.changeLeader(lost, DecisionOutcome.FAIL_OVER, KNOWN, lost.nodes().getLast());
 
     assertThat(patroniResponse.begun()).isFalse();
     assertThat(patroniResponse.words()).startsWith("n3: ").contains("; n1: ").doesNotContain("n2");
@@ -170,7 +174,8 @@ class PatroniRestClientTest implements Inventory {
       still.setSoTimeout(1_000);
       Cluster half = clusterOf(node("n1", 1), node("n3", 3), node("n2", 2));
 
-      PatroniResponse patroniResponse = rest.changeLeader(half, DecisionOutcome.FAIL_OVER, KNOWN, half.nodes().get(1));
+      PatroniResponse patroniResponse =
+          rest.changeLeader(half, DecisionOutcome.FAIL_OVER, KNOWN, half.nodes().get(1));
 
       assertThat(patroniResponse.done()).isTrue();
       try (Socket heard = still.accept()) {

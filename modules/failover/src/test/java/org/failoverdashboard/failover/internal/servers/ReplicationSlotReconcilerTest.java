@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
@@ -26,14 +29,11 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Alpha is the primary; beta streams from it by the slot of its name. */
-class ReplicationSlotReconcilerTest implements ReplicationSlotReconciler.NodeSettingStore, ReplicationSlotReconciler.SlotAccess, FakeLeaderInstance, ParallelExecutor {
+class ReplicationSlotReconcilerTest
+    implements ReplicationSlotReconciler.NodeSettingStore,
+        ReplicationSlotReconciler.SlotAccess,
+        FakeLeaderInstance,
+        ParallelExecutor {
   private static final long MORE_THAN_HALF = Policy.FASTEST.slotLimitBytes() / 2 + 1;
 
   private final Node alpha = OneCluster.node("alpha", 1);
@@ -222,14 +226,18 @@ class ReplicationSlotReconcilerTest implements ReplicationSlotReconciler.NodeSet
   void warnsOncePerPeriodOfHighRetention() throws SQLException {
     noted.put(beta.id(), "beta");
     down.add("beta");
-    slots.put(alpha, List.of(new ReplicationSlot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
+    slots.put(
+        alpha,
+        List.of(new ReplicationSlot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
     keeper.reconcile();
     keeper.reconcile();
     assertThat(told).extracting(DomainEvent::type).containsExactly("node.slot_keeps_much");
 
     slots.put(alpha, List.of(new ReplicationSlot("beta", true, new Lsn(1), 0, false, false)));
     keeper.reconcile();
-    slots.put(alpha, List.of(new ReplicationSlot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
+    slots.put(
+        alpha,
+        List.of(new ReplicationSlot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
     keeper.reconcile();
 
     assertThat(told).hasSize(2);
@@ -348,7 +356,8 @@ class ReplicationSlotReconcilerTest implements ReplicationSlotReconciler.NodeSet
             1);
     ClusterObserved seen = FakeLeaderInstance.seen(cluster, diagnosed, this::observed);
     return List.of(
-        new ClusterObserved(seen.observations().withWriteCheck(alpha.id(), checked), seen.diagnosis()));
+        new ClusterObserved(
+            seen.observations().withWriteCheck(alpha.id(), checked), seen.diagnosis()));
   }
 
   private NodeObservations observed(Node node) {

@@ -28,7 +28,8 @@ class SlotNameStoreIT extends OneCluster {
 
   @Test
   void storesUpstreamEncrypted() throws SQLException {
-    StandbyUpstreamStore upstreams = new StandbyUpstreamStore(database, SecretTools.cipher(KEY, null));
+    StandbyUpstreamStore upstreams =
+        new StandbyUpstreamStore(database, SecretTools.cipher(KEY, null));
 
     upstreams.save(heir.id(), "host=old password=x");
     upstreams.save(heir.id(), "host=old password=y");
@@ -36,6 +37,7 @@ class SlotNameStoreIT extends OneCluster {
 
     assertThat(upstreams.read()).containsExactly(Map.entry(heir.id(), "host=old password=y"));
     String other = KEY.replace('M', 'N');
-    assertThat(new StandbyUpstreamStore(database, SecretTools.cipher(other, null)).read()).isEmpty();
+    assertThat(new StandbyUpstreamStore(database, SecretTools.cipher(other, null)).read())
+        .isEmpty();
   }
 }

@@ -26,27 +26,29 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
-import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.core.plan.FailoverClaim;
-import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverResult;
+import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
-import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.CommitGap;
@@ -58,8 +60,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.time.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -169,7 +169,10 @@ class SwitchoverIT {
         report.setAutoCommit(false);
         report.createStatement().execute("select * from seen");
         execute(first, "drop table seen");
-        awaitAnswer(third, "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT), "t");
+        awaitAnswer(
+            third,
+            "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
+            "t");
 
         assertThat(switchover(lab, first, second).begin())
             .isInstanceOf(FailoverResult.Completed.class);
@@ -192,7 +195,8 @@ class SwitchoverIT {
 
   private Switchover switchover(LabCluster lab, LabNode from, LabNode to) throws SQLException {
     Node primary = node(from);
-    Cluster cluster = NodeFixtures.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
+    Cluster cluster =
+        NodeFixtures.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
     int timeline = Integer.parseInt(ask(from, "select timeline_id from pg_control_checkpoint()"));
     PreFailoverTopology preFailoverTopology =
         new PreFailoverTopology(
@@ -200,10 +204,12 @@ class SwitchoverIT {
             primary.id(),
             Lsn.ZERO,
             timeline,
-            new SynchronousCommitConfig(ask(from, "show synchronous_standby_names"), "on", List.of()),
+            new SynchronousCommitConfig(
+                ask(from, "show synchronous_standby_names"), "on", List.of()),
             false,
             null);
-    FailoverClaim claim = new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 2, preFailoverTopology, 1, node(to).id());
+    FailoverClaim claim =
+        new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 2, preFailoverTopology, 1, node(to).id());
     NodeOperations nodeOperations =
         new JdbcNodeOperations(
             new Connections(lab, cluster.nodes()), node -> false, node -> timeline, time);

@@ -12,8 +12,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Set;
-import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
+import org.failoverdashboard.failover.internal.LabServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +46,8 @@ final class WalSenderBlockerIT extends OldPrimary {
 
   @Test
   void releasesBlockedWalSenders() throws Exception {
-    WalSenderBlocker walSenderBlocker = new WalSenderBlocker(connections, Thread.ofVirtual().factory());
+    WalSenderBlocker walSenderBlocker =
+        new WalSenderBlocker(connections, Thread.ofVirtual().factory());
     while (ask(old, ALL_TAKEN).equals("f")) {
       walSenderBlocker.block(node(old));
       time.sleep(Duration.ofMillis(100));
@@ -84,7 +85,8 @@ final class WalSenderBlockerIT extends OldPrimary {
         "create role few login replication connection limit 19 password 'x'",
         "grant pg_monitor, pg_signal_backend to few");
     try (LabServers.Connections limited = new LabServers.Connections("few", "x")) {
-      WalSenderBlocker walSenderBlocker = new WalSenderBlocker(limited, FakeLeaderInstance::inPlace);
+      WalSenderBlocker walSenderBlocker =
+          new WalSenderBlocker(limited, FakeLeaderInstance::inPlace);
       walSenderBlocker.block(node(old));
       assertThat(refusal()).as("ten places of 19 sessions").isEmpty();
 

@@ -20,6 +20,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -30,24 +35,19 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplacePolicy;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.failoverdashboard.regions.domain.TopologyWalker;
 import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
-import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
-import org.failoverdashboard.regions.internal.secrets.SecretFiles;
 import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
+import org.failoverdashboard.regions.internal.secrets.SecretFiles;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,7 +132,8 @@ class ServersOfOthersIT {
               throw new InventoryConflictException("name", "there is a cluster orders already");
             });
     discovery.addresses = new NodeAddressAllowlist(List.of());
-    RotatingSecretCipher sealing = new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
+    RotatingSecretCipher sealing =
+        new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
     discovery.passwords =
         new NodePasswords(
             sealing, Map.<String, String>of()::get, new SecretFiles(Optional.empty()));

@@ -23,5 +23,6 @@ public interface AuditLog {
   List<RecordedEvent> page(AuditQuery query, @Nullable AuditCursor before, int limit);
 
   /** Streams all matches, holding a thousand events at a time. */
-  <X extends Exception> void forEach(AuditQuery query, AuditEventConsumer<X> auditEventConsumer) throws X;
+  <X extends Exception> void forEach(AuditQuery query, AuditEventConsumer<X> auditEventConsumer)
+      throws X;
 }

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.IncidentPhase;
 import org.jspecify.annotations.Nullable;
 
 /**

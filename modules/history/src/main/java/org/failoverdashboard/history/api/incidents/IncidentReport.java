@@ -5,9 +5,9 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**

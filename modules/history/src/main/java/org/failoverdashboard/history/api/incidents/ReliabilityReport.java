@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if the range had too many incidents to include all
  * @param clusters sorted by name
  */
-public record ReliabilityReport(Instant from, Instant to, boolean complete, List<ClusterReliability> clusters) {
+public record ReliabilityReport(
+    Instant from, Instant to, boolean complete, List<ClusterReliability> clusters) {
 
   /**
    * The statistics of one cluster.

@@ -35,7 +35,8 @@ public record OutageEstimate(@Nullable Long durationMs, String reason) {
             .toList();
     return measured.isEmpty()
         ? new OutageEstimate(null, "this cluster has had no failover yet from which to estimate")
-        : new OutageEstimate(median(measured), "the median of " + measured.size() + " measured before");
+        : new OutageEstimate(
+            median(measured), "the median of " + measured.size() + " measured before");
   }
 
   /** Of an even number the mean of the two in the middle. */

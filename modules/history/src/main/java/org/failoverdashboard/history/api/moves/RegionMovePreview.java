@@ -65,7 +65,10 @@ public record RegionMovePreview(
             .filter(one -> one.target() != null && one.standbysLeft() == 0)
             .map(ClusterMovePreview::cluster)
             .toList(),
-        foreseen.stream().filter(one -> one.writesWait() != null).map(ClusterMovePreview::cluster).toList());
+        foreseen.stream()
+            .filter(one -> one.writesWait() != null)
+            .map(ClusterMovePreview::cluster)
+            .toList());
   }
 
   private static Item item(ClusterMovePreview one, List<Incident> incidents) {

@@ -2,8 +2,8 @@ package org.failoverdashboard.history.api.past;
 
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.inventory.Region;
 
 /**

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.history.api.charts.ChartAnnotation;
-import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.history.api.charts.ChartAnnotation;
+import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
 import org.jspecify.annotations.Nullable;
 
 /** Derives chart annotations from a cluster's events, with one per incident or restart. */
@@ -63,11 +63,13 @@ public final class ChartAnnotations {
     String before = String.valueOf(begun.payload().getOrDefault("primary", "the primary"));
     if (promoted != null) {
       String text = "%s took over from %s".formatted(promoted.payload().get("node"), before);
-      return new ChartAnnotation(promoted.at(), planned ? Kind.SWITCHOVER : Kind.FAILOVER, text, id);
+      return new ChartAnnotation(
+          promoted.at(), planned ? Kind.SWITCHOVER : Kind.FAILOVER, text, id);
     }
     return planned
         ? new ChartAnnotation(begun.at(), Kind.SWITCHOVER, "a switchover was requested", id)
-        : new ChartAnnotation(begun.at(), Kind.TROUBLE, before + " had an incident without a failover", id);
+        : new ChartAnnotation(
+            begun.at(), Kind.TROUBLE, before + " had an incident without a failover", id);
   }
 
   private static @Nullable DomainEvent last(List<DomainEvent> events, String type) {
@@ -84,9 +86,13 @@ public final class ChartAnnotations {
       case PAUSED -> List.of(new ChartAnnotation(event.at(), Kind.PAUSE, "paused" + by, null));
       case RESUMED -> List.of(new ChartAnnotation(event.at(), Kind.PAUSE, "resumed" + by, null));
       case MAINTAINED ->
-          List.of(new ChartAnnotation(event.at(), Kind.MAINTENANCE, node + " in maintenance" + by, null));
+          List.of(
+              new ChartAnnotation(
+                  event.at(), Kind.MAINTENANCE, node + " in maintenance" + by, null));
       case RELEASED ->
-          List.of(new ChartAnnotation(event.at(), Kind.MAINTENANCE, node + " out of maintenance" + by, null));
+          List.of(
+              new ChartAnnotation(
+                  event.at(), Kind.MAINTENANCE, node + " out of maintenance" + by, null));
       default -> List.of();
     };
   }
@@ -115,7 +121,8 @@ public final class ChartAnnotations {
       }
     }
     gone.forEach((node, stopped) ->
-        marks.add(new ChartAnnotation(stopped.at(), Kind.RESTART, node + " became unavailable", null)));
+        marks.add(
+            new ChartAnnotation(stopped.at(), Kind.RESTART, node + " became unavailable", null)));
     return marks;
   }
 }

@@ -32,7 +32,8 @@ public final class LagOnsetFinder {
   /**
    * @param oldest from when on there are minutes
    */
-  public static Optional<LagOnset> of(Minutes minutes, Instant now, Instant oldest, Duration limit) {
+  public static Optional<LagOnset> of(
+      Minutes minutes, Instant now, Instant oldest, Duration limit) {
     Instant to = now;
     Duration span = FIRST;
     Instant since = null;

@@ -53,7 +53,8 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
    */
   public SampleResolution resolutionFor(Instant from, Instant to, int points, Instant now) {
     Duration range = Duration.between(from, to);
-    for (SampleResolution level : new SampleResolution[] {SampleResolution.HOUR, SampleResolution.MINUTE}) {
+    for (SampleResolution level :
+        new SampleResolution[] {SampleResolution.HOUR, SampleResolution.MINUTE}) {
       boolean hasEnough = range.dividedBy(level.width()) >= points;
       boolean finerIsTooMuch = range.dividedBy(finer(level).width()) > MOST_ROWS;
       if (hasEnough || finerIsTooMuch || from.isBefore(keptSince(finer(level), now))) {

@@ -54,7 +54,8 @@ public record EventContent(
   public DomainEvent toDomainEvent() {
     Map<String, Object> now =
         EventSchemas.KNOWN.upcast(type, schemaVersion, PayloadJson.read(payload));
-    return new DomainEvent(id, stream, type, at, actor, incident, reason, now).withRequest(correlation);
+    return new DomainEvent(id, stream, type, at, actor, incident, reason, now)
+        .withRequest(correlation);
   }
 
   /** As one line of JSON, for a place that is not the store. */

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.domain.events.HashChain.Link;
 
 /**
  * Describes the oldest events of a stream that retention deleted.

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.incidents.Incident;
 
 /** Caches the events of recent and open incidents, without duplicates. Not thread-safe. */
 public final class IncidentEventCache {

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.history.api.incidents.IncidentReport.UserAction;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Note;
 import org.failoverdashboard.history.api.incidents.IncidentReport.RuleDecision;
 import org.failoverdashboard.history.api.incidents.IncidentReport.StepTaken;
-import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.incidents.IncidentReport.UserAction;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.history.api.past.DecisionReplay;
 import org.failoverdashboard.history.api.past.DecisionReplay.Step;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,8 @@ public final class DecisionReplayer {
   }
 
   /** What was observed stays; what it means, and what is done about it, is the policy's. */
-  static DecisionSnapshot under(DecisionSnapshot snapshot, String observer, UnaryOperator<Policy> changed) {
+  static DecisionSnapshot under(
+      DecisionSnapshot snapshot, String observer, UnaryOperator<Policy> changed) {
     Cluster cluster = snapshot.observations().cluster();
     Policy policy = changed.apply(cluster.policy());
     ClusterObservations seen = snapshot.observations().with(cluster.with(policy));
@@ -136,9 +137,12 @@ public final class DecisionReplayer {
     List<InstanceVote> votes =
         snapshot.votes().stream()
             .map(vote ->
-                vote.observer().equals(observer) ? new InstanceVote(observer, meaning.kind()) : vote)
+                vote.observer().equals(observer)
+                    ? new InstanceVote(observer, meaning.kind())
+                    : vote)
             .toList();
-    return new DecisionSnapshot(seen, meaning, votes, snapshot.circumstances(), snapshot.nowNanos());
+    return new DecisionSnapshot(
+        seen, meaning, votes, snapshot.circumstances(), snapshot.nowNanos());
   }
 
   /** Whether nothing differs that a diagnosis depends on. */
@@ -161,7 +165,11 @@ public final class DecisionReplayer {
   }
 
   private static String first(Decision decision) {
-    return decision.bestCandidate().map(PromotionCandidate::node).map(node -> node.name()).orElse("");
+    return decision
+        .bestCandidate()
+        .map(PromotionCandidate::node)
+        .map(node -> node.name())
+        .orElse("");
   }
 
   private static boolean isParting(Step step) {

@@ -86,7 +86,8 @@ public final class PointInTimeProjection {
         .toList();
   }
 
-  private static PastCluster sampled(PastCluster view, Map<Series, SampledMetrics> numbers, Instant at) {
+  private static PastCluster sampled(
+      PastCluster view, Map<Series, SampledMetrics> numbers, Instant at) {
     List<PastNode> nodes =
         view.nodes().stream()
             .map(node -> node.with(numbers.get(new Series(view.observer(), node.id()))))

@@ -7,13 +7,13 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.core.api.FailoverVerdict;
-import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.history.api.past.ProfileComparison;
 import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
@@ -142,7 +142,8 @@ public final class ProfileReplay {
         settled = actualState == FailoverState.ACTION_REQUIRED;
         return;
       }
-      DecisionSnapshot replayed = DecisionReplayer.under(recorded, event.actor().name(), profile::applyTo);
+      DecisionSnapshot replayed =
+          DecisionReplayer.under(recorded, event.actor().name(), profile::applyTo);
       FailoverVerdict verdict = FailoverVerdict.duringOutage(replayed);
       failedOver = replayed.decide().outcome() == DecisionOutcome.FAIL_OVER;
       settled = verdict.state() == FailoverState.ACTION_REQUIRED;

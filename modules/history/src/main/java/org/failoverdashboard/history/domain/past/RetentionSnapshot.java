@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,8 @@ public record RetentionSnapshot(String stream, @Nullable Map<String, Object> sta
   @SuppressWarnings("unchecked") // Of a JSON object, the names are texts.
   public static Optional<RetentionSnapshot> of(DomainEvent event) {
     return event.type().equals(TYPE) && event.payload().get("stream") instanceof String stream
-        ? Optional.of(new RetentionSnapshot(stream, (Map<String, Object>) event.payload().get("state")))
+        ? Optional.of(
+            new RetentionSnapshot(stream, (Map<String, Object>) event.payload().get("state")))
         : Optional.empty();
   }
 }

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.time.TokenBucket;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.time.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /**

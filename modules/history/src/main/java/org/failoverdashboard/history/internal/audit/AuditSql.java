@@ -67,7 +67,8 @@ final class AuditSql {
    *
    * @param among so many events
    */
-  static SqlStatementBuilder recent(AuditQuery query, @Nullable AuditCursor before, int limit, int among) {
+  static SqlStatementBuilder recent(
+      AuditQuery query, @Nullable AuditCursor before, int limit, int among) {
     AuditSql made = new AuditSql(query, before);
     made.newestOnes("*", among);
     made.sql.add(EventReader.SELECT.replace("from event", "from recent")).add("where true");

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditCursor;
+import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.internal.events.EventReader;
@@ -74,7 +74,8 @@ public final class JdbcAuditLog implements AuditLog {
   }
 
   @Override
-  public <X extends Exception> void forEach(AuditQuery query, AuditEventConsumer<X> auditEventConsumer) throws X {
+  public <X extends Exception> void forEach(
+      AuditQuery query, AuditEventConsumer<X> auditEventConsumer) throws X {
     SqlStatementBuilder sql =
         AuditSql.isSelective(query)
             ? AuditSql.indexed(query, null, query.words(), null)
@@ -95,7 +96,8 @@ public final class JdbcAuditLog implements AuditLog {
     }
   }
 
-  private static <X extends Exception> void hand(Connection connection, SqlStatementBuilder sql, AuditEventConsumer<X> auditEventConsumer)
+  private static <X extends Exception> void hand(
+      Connection connection, SqlStatementBuilder sql, AuditEventConsumer<X> auditEventConsumer)
       throws SQLException, X {
     try (PreparedStatement statement = sql.prepare(connection)) {
       statement.setFetchSize(ROWS_AT_A_TIME);
@@ -107,7 +109,8 @@ public final class JdbcAuditLog implements AuditLog {
     }
   }
 
-  private static List<RecordedEvent> read(Connection connection, SqlStatementBuilder sql) throws SQLException {
+  private static List<RecordedEvent> read(Connection connection, SqlStatementBuilder sql)
+      throws SQLException {
     List<RecordedEvent> found = new ArrayList<>();
     try (PreparedStatement statement = sql.prepare(connection);
         ResultSet rows = statement.executeQuery()) {

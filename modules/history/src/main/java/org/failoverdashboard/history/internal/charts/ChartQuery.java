@@ -72,7 +72,8 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
   }
 
   /** Where the level ends. A row that began before and reaches into the range belongs to it. */
-  private Instant sums(SampleResolution level, Instant begin, ChartBuckets steps) throws SQLException {
+  private Instant sums(SampleResolution level, Instant begin, ChartBuckets steps)
+      throws SQLException {
     Instant end = begin;
     try (PreparedStatement statement = connection.prepareStatement(sqlOfSums(level))) {
       statement.setObject(1, step.toMillis() + " ms", Types.OTHER);

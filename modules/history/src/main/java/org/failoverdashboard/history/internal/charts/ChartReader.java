@@ -13,22 +13,22 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Point;
+import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.ChartService.LagOnset;
-import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.history.domain.charts.ChartAnnotations;
 import org.failoverdashboard.history.domain.charts.ChartBuckets;
 import org.failoverdashboard.history.domain.charts.LagOnsetFinder;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
-import org.failoverdashboard.history.domain.charts.ChartAnnotations;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Reads charts from stored samples at a resolution that suits the time range. */
@@ -58,7 +58,8 @@ public final class ChartReader implements ChartService {
   private final SampleRetentionPolicy retentionPolicy;
   private final Time time;
 
-  public ChartReader(DataSource control, String observer, SampleRetentionPolicy retentionPolicy, Time time) {
+  public ChartReader(
+      DataSource control, String observer, SampleRetentionPolicy retentionPolicy, Time time) {
     this.control = control;
     this.observer = observer;
     this.retentionPolicy = retentionPolicy;
@@ -74,7 +75,10 @@ public final class ChartReader implements ChartService {
     try (Connection connection = control.getConnection()) {
       Optional<Series> series = series(connection, node, wanted);
       SampleResolution level =
-          series.map(Series::levels).orElse(retentionPolicy).resolutionFor(from, to, points, time.now());
+          series
+              .map(Series::levels)
+              .orElse(retentionPolicy)
+              .resolutionFor(from, to, points, time.now());
       Duration step = step(from, to, points, level);
       List<Point> found =
           series.isEmpty()
@@ -134,7 +138,11 @@ public final class ChartReader implements ChartService {
       List<DomainEvent> events =
           new EventReader(control)
                   .ofTypesBetween(
-                      DomainEvent.clusterStream(cluster), ChartAnnotations.TYPES, from, to, MOST_EVENTS)
+                      DomainEvent.clusterStream(cluster),
+                      ChartAnnotations.TYPES,
+                      from,
+                      to,
+                      MOST_EVENTS)
                   .reversed()
                   .stream()
                   .map(stored -> stored.recorded().event())
@@ -181,7 +189,12 @@ public final class ChartReader implements ChartService {
   }
 
   private static List<Point> points(
-      Connection connection, int series, SampleResolution level, Instant from, Instant to, Duration step)
+      Connection connection,
+      int series,
+      SampleResolution level,
+      Instant from,
+      Instant to,
+      Duration step)
       throws SQLException {
     ChartBuckets steps = new ChartBuckets(from, step, level);
     new ChartQuery(connection, series, to, step).read(level, steps);

@@ -11,9 +11,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.incidents.HistoryReadSource;
 import org.failoverdashboard.history.domain.charts.ReplicaLagEstimator;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +162,8 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       long now = time.nanoTime();
       return replayed == null
           ? new Seen(now, null, "it is not a standby", primaryAnswers)
-          : new Seen(now, replicaLagEstimator.behind(replayed, now).orElse(null), null, primaryAnswers);
+          : new Seen(
+              now, replicaLagEstimator.behind(replayed, now).orElse(null), null, primaryAnswers);
     } catch (SQLException e) {
       return new Seen(time.nanoTime(), null, reason(e), primaryAnswers);
     }

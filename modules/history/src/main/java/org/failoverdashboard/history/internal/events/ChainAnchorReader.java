@@ -6,9 +6,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
-import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Reads the anchors at which hash chains start after retention, and checks them against the
@@ -52,7 +52,8 @@ final class ChainAnchorReader {
   }
 
   List<Anchor> all() throws SQLException {
-    return Sql.list(control, "select * from event_anchor order by stream", ChainAnchorReader::anchor);
+    return Sql.list(
+        control, "select * from event_anchor order by stream", ChainAnchorReader::anchor);
   }
 
   Optional<Anchor> of(String stream) throws SQLException {

@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.CurrentRequest;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.common.events.CurrentRequest;
-import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Appends to the {@code event} table.
@@ -115,7 +115,8 @@ public final class EventAppender {
 
   /** Appends events in the transaction of the change that they describe. */
   public static void appendTo(Connection connection, List<DomainEvent> events) throws SQLException {
-    append(connection, events.stream().map(CurrentRequest::correlate).map(EventContent::of).toList());
+    append(
+        connection, events.stream().map(CurrentRequest::correlate).map(EventContent::of).toList());
   }
 
   /** Appends them as a part of the connection's transaction. */

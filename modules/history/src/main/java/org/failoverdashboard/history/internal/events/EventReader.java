@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the table {@code event}. */

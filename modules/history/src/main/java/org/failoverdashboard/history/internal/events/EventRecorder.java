@@ -1,9 +1,9 @@
 package org.failoverdashboard.history.internal.events;
 
 import jakarta.inject.Inject;
-import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
  * Adds new events to the in-memory history and the write queue. View events are only queued.

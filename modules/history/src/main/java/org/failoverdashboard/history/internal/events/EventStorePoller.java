@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
-import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Loads recent events into memory at startup, then polls for events appended by any instance. Used

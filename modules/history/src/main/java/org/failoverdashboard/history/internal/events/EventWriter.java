@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.failoverdashboard.history.api.events.EventDurability;
-import org.failoverdashboard.history.api.events.EventBacklog;
-import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.history.api.events.EventDurability;
+import org.failoverdashboard.history.domain.events.EventContent;
 
 /**
  * Writes queued events to the store and loads the events of other instances into memory.
@@ -154,7 +154,8 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       return true;
     } catch (SQLException e) {
       SQLException because = Sql.withoutRows(e);
-      database.reportUnavailable("Cannot write events to the control database: " + because.getMessage());
+      database.reportUnavailable(
+          "Cannot write events to the control database: " + because.getMessage());
       missed(because);
     } catch (RuntimeException e) {
       // Nothing may end the only writer.

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.history.api.events.HashChainCheckpoint;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
@@ -18,7 +19,6 @@ import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.ChainAnchorReader.Anchor;
-import org.failoverdashboard.common.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**

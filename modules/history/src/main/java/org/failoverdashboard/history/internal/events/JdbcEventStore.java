@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -19,6 +17,8 @@ import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 
 /**
  * Appends events in the caller's transaction and closes abandoned incidents.

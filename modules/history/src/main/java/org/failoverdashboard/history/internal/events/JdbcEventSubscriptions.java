@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.common.SingletonBean;
-import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Stores subscription positions in the control database.

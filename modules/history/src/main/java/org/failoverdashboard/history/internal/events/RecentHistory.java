@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
-import org.failoverdashboard.common.events.DomainEvent;
 
 /**
  * Caches recent events and recent or open incidents, including events that are not yet stored.

@@ -6,6 +6,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
@@ -16,12 +21,7 @@ import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Records incident notes, acknowledgements and follow-ups in the cluster's event stream. */
@@ -122,7 +122,9 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
 
   private void refuseUnlessOpen(UUID incident, UUID followUp) throws SQLException {
     boolean open =
-        NoteEvents.followUps(incidentEvents.of(incident).stream().map(RecordedEvent::event).toList()).stream()
+        NoteEvents.followUps(
+                incidentEvents.of(incident).stream().map(RecordedEvent::event).toList())
+            .stream()
             .anyMatch(known -> known.id().equals(followUp) && known.done() == null);
     if (!open) {
       throw new InvalidInputException(

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.events.RecordedEvent;
@@ -21,10 +23,8 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.ReportProjection;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.Time;
 
 /** Builds incident reports from stored events, pending events and samples. */
 public final class JdbcIncidentReportService implements IncidentReportService {
@@ -41,7 +41,11 @@ public final class JdbcIncidentReportService implements IncidentReportService {
   private final Time time;
 
   public JdbcIncidentReportService(
-      EventReader reader, RecentHistory recent, ChartService chartService, Inventory inventory, Time time) {
+      EventReader reader,
+      RecentHistory recent,
+      ChartService chartService,
+      Inventory inventory,
+      Time time) {
     this.reader = reader;
     this.recent = recent;
     this.chartService = chartService;

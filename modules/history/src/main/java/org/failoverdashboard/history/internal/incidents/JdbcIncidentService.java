@@ -10,16 +10,16 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
-import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.jspecify.annotations.Nullable;
 
 /** Serves recent incidents from memory and older ones from the store. */

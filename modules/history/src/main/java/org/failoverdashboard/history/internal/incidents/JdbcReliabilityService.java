@@ -8,20 +8,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.incidents.ReliabilityService;
 import org.failoverdashboard.history.api.incidents.ReliabilityReport;
+import org.failoverdashboard.history.api.incidents.ReliabilityService;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
 import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Computes reliability statistics from stored and in-memory incidents. */

@@ -7,13 +7,13 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.InventoryStates;
 import org.failoverdashboard.history.domain.past.RetentionSnapshot;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.postgres.Sql;
 
 /** Rebuilds the inventory from events and compares it with the inventory tables. */
 public final class InventoryReplay {

@@ -4,14 +4,14 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.past.ProfileComparison;
 import org.failoverdashboard.history.api.past.DecisionReplay;
 import org.failoverdashboard.history.api.past.DecisionReplayService;
+import org.failoverdashboard.history.api.past.ProfileComparison;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.history.domain.past.ProfileReplay;
 import org.failoverdashboard.history.domain.past.DecisionReplayer;
-import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.domain.past.ProfileReplay;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /** Replays stored decision snapshots. It deserializes one at a time to limit memory use. */

@@ -12,26 +12,26 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
-import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.history.api.past.ClusterPlayback;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastFleet;
-import org.failoverdashboard.history.api.past.ClusterPlayback;
+import org.failoverdashboard.history.api.past.PointInTimeService;
+import org.failoverdashboard.history.api.past.TimeOutOfRangeException;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
+import org.failoverdashboard.history.domain.past.PastRegions;
 import org.failoverdashboard.history.domain.past.PointInTimeProjection;
 import org.failoverdashboard.history.domain.past.PointInTimeProjection.Existence;
-import org.failoverdashboard.history.domain.past.PastRegions;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Reconstructs past states from stored views, events and samples. */
@@ -161,8 +161,10 @@ public final class JdbcPointInTimeService implements PointInTimeService {
     List<PastCluster> seen = domain(views.last(stream, at)).stream().map(ViewEvents::read).toList();
     Existence existence =
         new Existence(
-            lastByName(PointInTimeProjection.creation(), at), lastByName(PointInTimeProjection.deletion(), at));
-    return PointInTimeProjection.clusters(seen, existence, numbers.at(seen, at, time.now()), here, at);
+            lastByName(PointInTimeProjection.creation(), at),
+            lastByName(PointInTimeProjection.deletion(), at));
+    return PointInTimeProjection.clusters(
+        seen, existence, numbers.at(seen, at, time.now()), here, at);
   }
 
   private Map<String, Instant> lastByName(String type, Instant at) throws SQLException {

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.past.PointInTimeProjection;
 import org.failoverdashboard.history.domain.past.PointInTimeProjection.Series;
-import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads node metrics at a past time, at the finest resolution still retained. */

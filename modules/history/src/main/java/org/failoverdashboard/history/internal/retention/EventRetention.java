@@ -16,6 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
@@ -23,11 +28,6 @@ import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.RetentionSnapshot;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.common.SingletonBean;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +112,8 @@ public final class EventRetention {
           .after(retired.stream(), retired.end().version())
           .ifPresent(kept -> told.add(kept.toEvent(idGenerator.next(), time.now(), by)));
     }
-    told.add(PurgedEvents.toEvent(idGenerator.next(), time.now(), by, gone.before(), gone.retired()));
+    told.add(
+        PurgedEvents.toEvent(idGenerator.next(), time.now(), by, gone.before(), gone.retired()));
     return told;
   }
 

@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
-import org.failoverdashboard.common.SingletonBean;
-import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Runs partition creation, rollup and retention for samples. All instances can run it safely.
@@ -40,7 +40,11 @@ public final class SampleMaintenance {
   private final SampleRollup sampleRollup;
 
   @Inject
-  public SampleMaintenance(DataSource control, IncidentService incidentService, SampleRetentionPolicy retentionPolicy, Time time) {
+  public SampleMaintenance(
+      DataSource control,
+      IncidentService incidentService,
+      SampleRetentionPolicy retentionPolicy,
+      Time time) {
     this.control = control;
     this.incidentService = incidentService;
     this.retentionPolicy = retentionPolicy;
@@ -78,7 +82,8 @@ public final class SampleMaintenance {
   }
 
   private Instant neededSince() throws SQLException {
-    return Stream.concat(incidentService.running().stream().map(Incident::startedAt), oldestOpenIncident())
+    return Stream.concat(
+            incidentService.running().stream().map(Incident::startedAt), oldestOpenIncident())
         .map(start -> start.minus(BEFORE_INCIDENT))
         .min(Instant::compareTo)
         .orElse(Instant.MAX);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.history.api.charts.NodeSample;
 
 /** A bounded queue of samples waiting to be stored. A full queue drops and counts new samples. */
 @SingletonBean

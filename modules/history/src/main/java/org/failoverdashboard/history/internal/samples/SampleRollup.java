@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.history.api.charts.SampleResolution;
 
 /**
  * Aggregates raw samples into minute and hour rollups. Several instances may run it concurrently.

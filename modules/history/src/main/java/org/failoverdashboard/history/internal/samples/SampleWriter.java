@@ -5,10 +5,10 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.history.api.charts.NodeSample;
-import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.api.charts.SampleBacklog;
 
 /**
  * Writes queued samples to the store.

@@ -13,15 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RegionMovePreviewTest {
-  private static final ClusterMovePreview MOVES = foreseen("moves", "us", 1, null, new DataLoss.None());
+  private static final ClusterMovePreview MOVES =
+      foreseen("moves", "us", 1, null, new DataLoss.None());
   private static final ClusterMovePreview STAYS = foreseen("stays", null, 0, null, null);
 
   @Test
   void eachClusterSaysWhatItMayLoseAndEachRegionWhatItWouldCarry() {
-    ClusterMovePreview waits = foreseen("waits", "us", 1, null, new DataLoss.Unwaited(0, List.of("ROLE batch")));
-    ClusterMovePreview risky = foreseen("risky", "ap", 0, "it waits", new DataLoss.AtRisk(2_048, "it is silent"));
+    ClusterMovePreview waits =
+        foreseen("waits", "us", 1, null, new DataLoss.Unwaited(0, List.of("ROLE batch")));
+    ClusterMovePreview risky =
+        foreseen("risky", "ap", 0, "it waits", new DataLoss.AtRisk(2_048, "it is silent"));
 
-    RegionMovePreview preview = RegionMovePreview.of(List.of(MOVES, waits, risky, STAYS), List.of());
+    RegionMovePreview preview =
+        RegionMovePreview.of(List.of(MOVES, waits, risky, STAYS), List.of());
 
     assertThat(preview.arriving()).containsOnly(entry("us", 2L), entry("ap", 1L));
     assertThat(preview.withoutStandby()).containsExactly("risky");

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
@@ -18,7 +19,6 @@ import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.moves.RegionMoveReport.Outage;
-import org.failoverdashboard.common.events.Actor;
 import org.junit.jupiter.api.Test;
 
 class RegionMoveReportTest {
@@ -27,7 +27,8 @@ class RegionMoveReportTest {
   /** Its target died on the way; it took writes again where it was. */
   @Test
   void aSwitchoverThatWasUndoneTookTheWritersAwayToo() {
-    RegionMoveReport told = told(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED);
+    RegionMoveReport told =
+        told(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED);
 
     assertThat(told.outages())
         .containsExactly(new Outage("stock", 1_000L, 0L, true, AT.plusSeconds(2)));

@@ -6,12 +6,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class ChartAnnotationsTest {
@@ -52,7 +52,9 @@ class ChartAnnotationsTest {
                     Map.of("kind", "SWITCHOVER", "primary", "orders-eu")),
                 events.phase(incident, IncidentPhase.PROMOTED, 90, Map.of("node", "orders-us"))));
 
-    assertThat(marks).extracting(ChartAnnotation::kind).containsExactly(Kind.TROUBLE, Kind.SWITCHOVER);
+    assertThat(marks)
+        .extracting(ChartAnnotation::kind)
+        .containsExactly(Kind.TROUBLE, Kind.SWITCHOVER);
   }
 
   @Test
@@ -81,7 +83,8 @@ class ChartAnnotationsTest {
             Map.of("name", "orders"));
 
     assertThat(ChartAnnotations.of(List.of(paused)))
-        .containsExactly(new ChartAnnotation(BEGIN, Kind.PAUSE, "paused by ann: moving the site", null));
+        .containsExactly(
+            new ChartAnnotation(BEGIN, Kind.PAUSE, "paused by ann: moving the site", null));
   }
 
   private DomainEvent state(int second, String to) {

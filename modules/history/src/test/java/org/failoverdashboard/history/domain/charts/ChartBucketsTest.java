@@ -16,8 +16,10 @@ class ChartBucketsTest {
   private static final Instant FROM = Instant.parse("2026-11-24T12:00:00.000000700Z");
   private static final int LATENCY = 2;
 
-  private final ChartBuckets raw = new ChartBuckets(FROM, Duration.ofSeconds(10), SampleResolution.RAW);
-  private final ChartBuckets sums = new ChartBuckets(FROM, Duration.ofSeconds(10), SampleResolution.HOUR);
+  private final ChartBuckets raw =
+      new ChartBuckets(FROM, Duration.ofSeconds(10), SampleResolution.RAW);
+  private final ChartBuckets sums =
+      new ChartBuckets(FROM, Duration.ofSeconds(10), SampleResolution.HOUR);
 
   @Test
   void aMomentBelongsToTheStepThatBeganByTheMicrosecondOfTheDatabase() {

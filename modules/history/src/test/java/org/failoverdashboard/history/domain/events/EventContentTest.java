@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.history.TestEvents;
 import org.junit.jupiter.api.Test;
 
 /** What belongs together, and what led to what. */
@@ -28,7 +28,8 @@ class EventContentTest {
           return null;
         });
 
-    assertThat(EventContent.of(CurrentRequest.correlate(events.numbered(2))).correlation()).isNull();
+    assertThat(EventContent.of(CurrentRequest.correlate(events.numbered(2))).correlation())
+        .isNull();
   }
 
   @Test
@@ -37,7 +38,8 @@ class EventContentTest {
     UUID incident = events.nextId();
     Map<String, Object> ordered = Map.of("operation", order.toString());
     DomainEvent begun = events.phase(incident, IncidentPhase.ORDERED, 0, ordered);
-    DomainEvent promoted = events.phase(incident, IncidentPhase.PROMOTED, 5, Map.of()).withRequest(REQUEST);
+    DomainEvent promoted =
+        events.phase(incident, IncidentPhase.PROMOTED, 5, Map.of()).withRequest(REQUEST);
 
     assertThat(EventContent.of(begun).correlation()).isEqualTo(order);
     assertThat(EventContent.of(begun).cause()).isEqualTo(order);

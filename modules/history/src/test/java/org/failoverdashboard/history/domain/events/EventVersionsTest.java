@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.history.api.events.RecordedEvent;
@@ -28,7 +29,6 @@ import org.failoverdashboard.history.domain.incidents.ReportProjection;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -43,7 +43,9 @@ class ReliabilityProjectionTest {
     List<ClusterReliability> told = projection.of(List.of("lax", "quiet"), List.of());
 
     assertThat(told).extracting(ClusterReliability::objective).containsExactly(0.9, 0.999);
-    assertThat(told).extracting(ClusterReliability::budgetMs).containsExactly(86_400_000L, 864_000L);
+    assertThat(told)
+        .extracting(ClusterReliability::budgetMs)
+        .containsExactly(86_400_000L, 864_000L);
   }
 
   @Test
@@ -84,7 +86,8 @@ class ReliabilityProjectionTest {
 
   @Test
   void whatHasNotEndedIsOutUntilNow() {
-    ClusterReliability told = told(incident(Kind.FAILOVER, State.BLOCKED, TO.minusSeconds(7), null, null));
+    ClusterReliability told =
+        told(incident(Kind.FAILOVER, State.BLOCKED, TO.minusSeconds(7), null, null));
 
     assertThat(told.downtimeMs()).isEqualTo(7_000);
     assertThat(told.mttrMs()).isNull();

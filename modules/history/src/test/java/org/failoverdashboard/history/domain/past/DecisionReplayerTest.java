@@ -9,17 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.InstanceVote;
-import org.failoverdashboard.history.api.past.ProfileComparison;
-import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
+import org.failoverdashboard.core.api.SnapshotPayload;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.history.api.past.DecisionReplay;
 import org.failoverdashboard.history.api.past.DecisionReplay.Step;
+import org.failoverdashboard.history.api.past.ProfileComparison;
+import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
 import org.failoverdashboard.history.domain.events.PayloadJson;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -28,17 +32,13 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -178,7 +178,8 @@ class DecisionReplayerTest {
   }
 
   private DecisionReplay redecide(PolicyForm form) {
-    return DecisionReplayer.redecide(events, then -> form.over(then), BEGIN, BEGIN.plusSeconds(60), true);
+    return DecisionReplayer.redecide(
+        events, then -> form.over(then), BEGIN, BEGIN.plusSeconds(60), true);
   }
 
   private static PolicyForm silence(long ms) {

@@ -8,9 +8,9 @@ import static org.failoverdashboard.history.TestViews.healthy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 class ViewChangeThrottleTest {

@@ -108,6 +108,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
    * @param nowNanos as in {@link #of}
    */
   public static Optional<Duration> commitTime(ClusterObservations seen, long nowNanos) {
-    return seen.primary().flatMap(primary -> WriteStallDetector.commitTime(seen, primary, nowNanos));
+    return seen.primary()
+        .flatMap(primary -> WriteStallDetector.commitTime(seen, primary, nowNanos));
   }
 }

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -284,7 +284,8 @@ public record NodeObservations(
     }
     return before.isPresent()
         ? rise
-        : new ObservedPromotion(null, rise.wasStandby(), rise.sinceNanos(), rise.beside(), rise.apart());
+        : new ObservedPromotion(
+            null, rise.wasStandby(), rise.sinceNanos(), rise.beside(), rise.apart());
   }
 
   private @Nullable Long rejected(Observation observation) {
@@ -419,7 +420,8 @@ public record NodeObservations(
    * PostgreSQL compares the replay position (xlogrecovery.c, {@code rescanLatestTimeLine}).
    */
   private static Lsn end(ServerState state) {
-    return state.inRecovery() && state.position().bytesAheadOf(state.replayed()) < ReplayProgress.PAGE
+    return state.inRecovery()
+            && state.position().bytesAheadOf(state.replayed()) < ReplayProgress.PAGE
         ? ReplayProgress.lastRecord(state.position(), state.replayed())
         : state.position();
   }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,7 +167,9 @@ public record ServerState(
 
   private boolean areConfirmedUpTo(Lsn end) {
     long holding =
-        synchronousSenders().stream().filter(sender -> sender.flushed().compareTo(end) >= 0).count();
+        synchronousSenders().stream()
+            .filter(sender -> sender.flushed().compareTo(end) >= 0)
+            .count();
     return holding >= SynchronousSetting.of(synchronousStandbyNames).needed();
   }
 

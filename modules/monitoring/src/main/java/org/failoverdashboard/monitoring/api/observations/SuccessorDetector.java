@@ -65,7 +65,8 @@ public final class SuccessorDetector {
   /** Returns the observations with the current successor stored in them. */
   public static ClusterObservations withSuccessor(
       ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
-    return seen.withSuccessor(of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
+    return seen.withSuccessor(
+        of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
   }
 
   /**
@@ -144,7 +145,8 @@ public final class SuccessorDetector {
                 || (seen.primary()
                         .filter(old -> old.acceptsWrites() && timeline(old) < timeline(node))
                         .isPresent()
-                    && otherWritableNodes(seen).stream().noneMatch(it -> timeline(it) > timeline(node))));
+                    && otherWritableNodes(seen).stream()
+                        .noneMatch(it -> timeline(it) > timeline(node))));
   }
 
   private static boolean succeeds(
@@ -312,11 +314,14 @@ public final class SuccessorDetector {
     Observation last = primary.lastAnswer();
     return observedPromotion != null
         && (observedPromotion.beside()
-            || (wrote(primary) && last != null && last.atNanos() - observedPromotion.sinceNanos() >= 0));
+            || (wrote(primary)
+                && last != null
+                && last.atNanos() - observedPromotion.sinceNanos() >= 0));
   }
 
   /** Whether the node became writable only after the published primary was lost. */
-  public static boolean promotedAfterPrimaryLoss(ClusterObservations seen, NodeObservations writer) {
+  public static boolean promotedAfterPrimaryLoss(
+      ClusterObservations seen, NodeObservations writer) {
     return seen.primary()
         .filter(primary -> primary.lastAnswer() != null)
         .filter(primary -> !wroteBeside(primary, writer))

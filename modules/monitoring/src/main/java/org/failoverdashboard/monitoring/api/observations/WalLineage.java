@@ -1,8 +1,8 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.observations.TimelineHistory.Ended;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory.Ended;
 
 /**
  * A server's timeline history and WAL position, used to detect divergence.

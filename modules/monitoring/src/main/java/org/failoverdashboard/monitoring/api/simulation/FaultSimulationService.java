@@ -2,8 +2,8 @@ package org.failoverdashboard.monitoring.api.simulation;
 
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 
 /**
  * Starts, stops and lists fault simulations. Each expires automatically and is shown by all

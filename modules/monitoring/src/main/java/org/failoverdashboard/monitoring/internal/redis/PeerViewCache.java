@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Caches the cluster views that other instances publish through Redis.
@@ -65,7 +65,9 @@ final class PeerViewCache implements PeerViews {
 
   private void take(PeerView peerView) {
     Heard before =
-        heard.put(new Source(peerView.observer(), peerView.cluster()), new Heard(peerView, time.nanoTime()));
+        heard.put(
+            new Source(peerView.observer(), peerView.cluster()),
+            new Heard(peerView, time.nanoTime()));
     if (before == null || !before.sight().hasSameState(peerView)) {
       changed.accept(peerView);
     }

@@ -11,16 +11,16 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews.PeerViewChanged;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.internal.MonitoringTimers;
 import org.failoverdashboard.monitoring.internal.redis.ViewWriteQueue.ViewChangeFilter;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
-import org.failoverdashboard.common.time.Time;
 
 /** CDI producers and listeners for sharing state through Redis. */
 @ApplicationScoped
@@ -65,7 +65,10 @@ class RedisBeans {
         time);
   }
 
-  static void changed(@Observes ClusterViewChanged changed, RedisLiveStore store, ViewChangeFilter viewChangeFilter) {
+  static void changed(
+      @Observes ClusterViewChanged changed,
+      RedisLiveStore store,
+      ViewChangeFilter viewChangeFilter) {
     if (viewChangeFilter.hasChanged(changed.view())) {
       store.share(changed.view());
     }

@@ -14,8 +14,8 @@ import org.redisson.client.codec.StringCodec;
  * Defines the Redis keys and topics of the live state, and writes to them.
  *
  * <ul>
- *   <li>{@code failover:view:{cluster}:observer}: the latest {@link SharedViewMessage}, which expires
- *       unless its instance renews it;
+ *   <li>{@code failover:view:{cluster}:observer}: the latest {@link SharedViewMessage}, which
+ *       expires unless its instance renews it;
  *   <li>{@code failover:observers:{cluster}}: the instances that monitor the cluster, scored by
  *       their last write in epoch milliseconds;
  *   <li>{@code failover:changes}: a topic of {@link SharedViewMessage} messages;

@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RBucket;
 import org.redisson.api.RedissonClient;
@@ -56,7 +56,8 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private boolean failing;
   private @Nullable Ping lastPing;
 
-  RedisLiveStore(RedissonClient redis, MonitoringService watches, ThreadFactory threads, Time time) {
+  RedisLiveStore(
+      RedissonClient redis, MonitoringService watches, ThreadFactory threads, Time time) {
     this.redis = redis;
     this.watches = watches;
     this.threads = threads;
@@ -151,7 +152,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     threads
         .newThread(() -> {
           try {
-            redis.getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE).publish(watches.instanceName());
+            redis
+                .getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE)
+                .publish(watches.instanceName());
           } catch (RuntimeException unreachable) {
             LOG.log(
                 Level.DEBUG,

@@ -11,26 +11,26 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
-import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.SimulationOverlay;
 import org.failoverdashboard.monitoring.domain.SimulationValidator;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
 import org.failoverdashboard.monitoring.internal.simulation.LabControlClient.LabRefusedException;
 import org.failoverdashboard.monitoring.internal.simulation.SimulationStore.End;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Manages the running fault simulations. They are stored in the control database, which each
@@ -92,9 +92,11 @@ final class RunningSimulations implements FaultSimulationService {
 
   @Override
   public Simulation start(SimulationForm form, Actor by) {
-    ValidatedSimulation validatedSimulation = SimulationValidator.validate(form, around.inventory());
+    ValidatedSimulation validatedSimulation =
+        SimulationValidator.validate(form, around.inventory());
     List<Place> places = lab.markLabPlaces(validatedSimulation.places());
-    if (validatedSimulation.lag().compareTo(MOST_REAL_LAG) > 0 && places.stream().anyMatch(Place::real)) {
+    if (validatedSimulation.lag().compareTo(MOST_REAL_LAG) > 0
+        && places.stream().anyMatch(Place::real)) {
       throw new InvalidInputException(
           "lag_ms",
           "must be at most %d ms in a lab, because more lag disconnects its standbys, was %d"
@@ -109,7 +111,8 @@ final class RunningSimulations implements FaultSimulationService {
     // Register the simulation first, so that its effects are attributed to it.
     refresh();
     begin(begun, validatedSimulation.lasting());
-    recordEvent(begun, "simulation.started", by, begun.words() + " is simulated; " + begun.manner());
+    recordEvent(
+        begun, "simulation.started", by, begun.words() + " is simulated; " + begun.manner());
     return begun;
   }
 
@@ -158,7 +161,8 @@ final class RunningSimulations implements FaultSimulationService {
     } catch (SQLException notNow) {
       // An outage of the control database is reported elsewhere.
       LOG.log(DEBUG, "Cannot read the running simulations", notNow);
-      replaceRunning(running.stream().filter(it -> it.endsAt().isAfter(around.time().now())).toList());
+      replaceRunning(
+          running.stream().filter(it -> it.endsAt().isAfter(around.time().now())).toList());
     } finally {
       refreshing.unlock();
     }
@@ -178,7 +182,8 @@ final class RunningSimulations implements FaultSimulationService {
 
   private void ended(Simulation simulation, Actor by, String how) {
     endInLab(simulation);
-    recordEvent(simulation, "simulation.ended", by, "the simulated " + simulation.words() + " " + how);
+    recordEvent(
+        simulation, "simulation.ended", by, "the simulated " + simulation.words() + " " + how);
   }
 
   private void endInLab(Simulation simulation) {

@@ -10,14 +10,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService.SimulationsChanged;
 import org.failoverdashboard.monitoring.internal.simulation.RunningSimulations.SimulationDependencies;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 
 /** CDI producer for the fault simulation service. */
 @ApplicationScoped
@@ -38,7 +38,8 @@ class SimulationBeans {
       Event<SimulationsChanged> changed,
       IdGenerator idGenerator,
       Time time) {
-    LabControlClient line = labControl.map(file -> new LabControlClient(Path.of(file))).orElse(null);
+    LabControlClient line =
+        labControl.map(file -> new LabControlClient(Path.of(file))).orElse(null);
     return new RunningSimulations(
         new SimulationStore(database),
         new LabFaultInjector(line, inventory, time),

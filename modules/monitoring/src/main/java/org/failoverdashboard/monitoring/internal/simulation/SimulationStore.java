@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.postgres.Sql;
 
 /** Stores fault simulations in the control database, where all instances can see them. */
 final class SimulationStore {
@@ -70,7 +70,11 @@ final class SimulationStore {
 
   /** Records a new simulation; empty if the limit is reached. */
   Optional<Simulation> begin(
-      UUID id, ValidatedSimulation validatedSimulation, List<Simulation.Place> places, Actor by, int most)
+      UUID id,
+      ValidatedSimulation validatedSimulation,
+      List<Simulation.Place> places,
+      Actor by,
+      int most)
       throws SQLException {
     return ask(
             INSERT,

@@ -10,21 +10,23 @@ import static org.failoverdashboard.monitoring.ServerStates.synchronousPrimary;
 
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ObservationsTest {
-  private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us", "ap");
+  private final ObservationScenario observationScenario =
+      ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void outageStartsAtFirstFailedProbe() {
     observationScenario.at(100).fails("us", FailureKind.CONNECTION_LOST);
     observationScenario.at(200).fails("us", FailureKind.REFUSED);
 
-    assertThat(observationScenario.seen("us").unusableSince()).hasValue(ObservationScenario.nanos(100));
+    assertThat(observationScenario.seen("us").unusableSince())
+        .hasValue(ObservationScenario.nanos(100));
     assertThat(observationScenario.seen("us").failure())
         .map(ProbeResult.Failed::kind)
         .contains(FailureKind.REFUSED);
@@ -39,15 +41,22 @@ class ObservationsTest {
 
     assertThat(observationScenario.seen("us").unusableSince()).isEmpty();
     assertThat(observationScenario.seen("us").failure()).isEmpty();
-    assertThat(observationScenario.seen("us").respondedSince(ObservationScenario.nanos(200))).isTrue();
-    assertThat(observationScenario.seen("us").respondedSince(ObservationScenario.nanos(201))).isFalse();
+    assertThat(observationScenario.seen("us").respondedSince(ObservationScenario.nanos(200)))
+        .isTrue();
+    assertThat(observationScenario.seen("us").respondedSince(ObservationScenario.nanos(201)))
+        .isFalse();
   }
 
   @Test
   void responseDoesNotCountAfterLaterFailure() {
-    observationScenario.at(200).answers("us", standbyOf("eu", "0/1000")).at(300).fails("us", FailureKind.REFUSED);
+    observationScenario
+        .at(200)
+        .answers("us", standbyOf("eu", "0/1000"))
+        .at(300)
+        .fails("us", FailureKind.REFUSED);
 
-    assertThat(observationScenario.seen("us").respondedSince(ObservationScenario.nanos(100))).isFalse();
+    assertThat(observationScenario.seen("us").respondedSince(ObservationScenario.nanos(100)))
+        .isFalse();
   }
 
   @Test
@@ -56,8 +65,10 @@ class ObservationsTest {
     observationScenario.at(1_100).answers("us", disconnectedStandby("0/1000"));
     observationScenario.at(1_200).fails("us", FailureKind.REFUSED);
 
-    assertThat(observationScenario.seen("us").receivedMessageSince(ObservationScenario.nanos(700))).isTrue();
-    assertThat(observationScenario.seen("us").receivedMessageSince(ObservationScenario.nanos(701))).isFalse();
+    assertThat(observationScenario.seen("us").receivedMessageSince(ObservationScenario.nanos(700)))
+        .isTrue();
+    assertThat(observationScenario.seen("us").receivedMessageSince(ObservationScenario.nanos(701)))
+        .isFalse();
   }
 
   @Test
@@ -65,7 +76,9 @@ class ObservationsTest {
     observationScenario.at(1_000).answers("us", standbyOf("eu", "0/1000", Duration.ZERO));
     observationScenario.at(1_100).answers("us", standbyOf("eu", "0/1000", Duration.ofMillis(200)));
 
-    assertThat(observationScenario.seen("us").receivedMessageSince(ObservationScenario.nanos(1_000))).isTrue();
+    assertThat(
+            observationScenario.seen("us").receivedMessageSince(ObservationScenario.nanos(1_000)))
+        .isTrue();
   }
 
   @Test
@@ -73,7 +86,8 @@ class ObservationsTest {
     observationScenario.at(1_000).answers("eu", disconnectedStandby("0/1000"));
 
     assertThat(observationScenario.seen("eu").lastHeard()).isNull();
-    assertThat(observationScenario.seen("eu").receivedMessageSince(ObservationScenario.nanos(0))).isFalse();
+    assertThat(observationScenario.seen("eu").receivedMessageSince(ObservationScenario.nanos(0)))
+        .isFalse();
   }
 
   @Test
@@ -107,7 +121,8 @@ class ObservationsTest {
   void publishingStandbyInvalidatesItsCurrentState() {
     Cluster cluster = observationScenario.seen().cluster();
 
-    observationScenario.with(cluster.withTerm(cluster.term() + 1, observationScenario.seen("us").node().id()));
+    observationScenario.with(
+        cluster.withTerm(cluster.term() + 1, observationScenario.seen("us").node().id()));
 
     assertThat(observationScenario.seen("us").current()).isEmpty();
     assertThat(observationScenario.seen("us").lastKnown()).isPresent();
@@ -117,8 +132,16 @@ class ObservationsTest {
   void observationBecomesStaleAfterLimit() {
     Duration limit = observationScenario.seen().staleAfter();
 
-    assertThat(observationScenario.seen("us").stale(limit, ObservationScenario.nanos(limit.toMillis()))).isFalse();
-    assertThat(observationScenario.seen("us").stale(limit, ObservationScenario.nanos(limit.toMillis() + 1))).isTrue();
+    assertThat(
+            observationScenario
+                .seen("us")
+                .stale(limit, ObservationScenario.nanos(limit.toMillis())))
+        .isFalse();
+    assertThat(
+            observationScenario
+                .seen("us")
+                .stale(limit, ObservationScenario.nanos(limit.toMillis() + 1)))
+        .isTrue();
     assertThat(limit)
         .as("longer than two probes of an unresponsive host")
         .isGreaterThan(Duration.ofSeconds(4));
@@ -129,11 +152,23 @@ class ObservationsTest {
   void matchesReceiverByApplicationNameUnlessShared() {
     observationScenario.answers("us", reporting("15/main", standbyOf("eu", "0/1000")));
     observationScenario.answers("eu", primary("0/1000", sender("15/MAIN", "async", null)));
-    assertThat(observationScenario.seen().sends(observationScenario.seen("eu"), observationScenario.seen("us"))).isTrue();
-    assertThat(observationScenario.seen().sends(observationScenario.seen("eu"), observationScenario.seen("ap"))).isFalse();
+    assertThat(
+            observationScenario
+                .seen()
+                .sends(observationScenario.seen("eu"), observationScenario.seen("us")))
+        .isTrue();
+    assertThat(
+            observationScenario
+                .seen()
+                .sends(observationScenario.seen("eu"), observationScenario.seen("ap")))
+        .isFalse();
 
     observationScenario.answers("ap", reporting("15/main", standbyOf("eu", "0/1000")));
-    assertThat(observationScenario.seen().sends(observationScenario.seen("eu"), observationScenario.seen("us"))).isFalse();
+    assertThat(
+            observationScenario
+                .seen()
+                .sends(observationScenario.seen("eu"), observationScenario.seen("us")))
+        .isFalse();
   }
 
   @Test
@@ -141,20 +176,30 @@ class ObservationsTest {
     observationScenario.answers("us", reporting("15/main", standbyOf("eu", "0/1000")));
     observationScenario.answers("eu", primary("0/1000", sender("us", "async", null)));
 
-    assertThat(observationScenario.seen().sends(observationScenario.seen("eu"), observationScenario.seen("us"))).isTrue();
+    assertThat(
+            observationScenario
+                .seen()
+                .sends(observationScenario.seen("eu"), observationScenario.seen("us")))
+        .isTrue();
   }
 
   /** For example, an operator disabled synchronous replication and then enabled it again. */
   @Test
   void newSynchronousSettingIsPendingUntilStandbysCatchUp() {
     String names = "ANY 1 (us, ap)";
-    observationScenario.at(100).answers("eu", synchronousPrimary("0/3000", names, holding("us", "0/1000")));
+    observationScenario
+        .at(100)
+        .answers("eu", synchronousPrimary("0/3000", names, holding("us", "0/1000")));
     assertThat(waitsSince()).isEqualTo(Lsn.parse("0/3000"));
 
-    observationScenario.at(200).answers("eu", synchronousPrimary("0/4000", names, holding("us", "0/2FFF")));
+    observationScenario
+        .at(200)
+        .answers("eu", synchronousPrimary("0/4000", names, holding("us", "0/2FFF")));
     assertThat(waitsSince()).isEqualTo(Lsn.parse("0/3000"));
 
-    observationScenario.at(300).answers("eu", synchronousPrimary("0/5000", names, holding("us", "0/3000")));
+    observationScenario
+        .at(300)
+        .answers("eu", synchronousPrimary("0/5000", names, holding("us", "0/3000")));
     assertThat(waitsSince()).isNull();
   }
 

@@ -8,9 +8,9 @@ import static org.failoverdashboard.monitoring.ServerStates.recovering;
 import static org.failoverdashboard.monitoring.ServerStates.reporting;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
 
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +32,8 @@ class ReplayProgressTest {
       @Nullable String received, @Nullable String startup, boolean complete) {
     Lsn end = received == null ? null : Lsn.parse(received);
 
-    assertThat(ReplayProgress.of(end, Lsn.parse("0/1000"), startup, "0").complete()).isEqualTo(complete);
+    assertThat(ReplayProgress.of(end, Lsn.parse("0/1000"), startup, "0").complete())
+        .isEqualTo(complete);
   }
 
   @ParameterizedTest(name = "{0}, delay {1}, {2} received: {3}")
@@ -49,7 +50,8 @@ class ReplayProgressTest {
   })
   void namesCauseOfPromotionDelay(
       @Nullable String startup, String delay, String received, @Nullable String heldUpBy) {
-    assertThat(ReplayProgress.of(Lsn.parse(received), Lsn.parse("0/1000"), startup, delay).heldUpBy())
+    assertThat(
+            ReplayProgress.of(Lsn.parse(received), Lsn.parse("0/1000"), startup, delay).heldUpBy())
         .isEqualTo(heldUpBy);
   }
 

@@ -30,7 +30,8 @@ class SharedApplicationNameTest {
             .map(each -> each.split("="))
             .collect(Collectors.toMap(each -> each[0], each -> Long.valueOf(each[1])));
 
-    SharedApplicationName<String> name = new SharedApplicationName<>(primary, standbys, Set.copyOf(standbys.keySet()));
+    SharedApplicationName<String> name =
+        new SharedApplicationName<>(primary, standbys, Set.copyOf(standbys.keySet()));
 
     assertThat(name.cascades(standby).map(String::valueOf).orElse("unknown")).isEqualTo(cascades);
   }

@@ -93,6 +93,12 @@ class PeerViewCacheTest {
             List.of(),
             List.of(),
             observationScenario.now());
-    return SharedViewMessage.of(observer, view, observationScenario.seen(), observationScenario.nowNanos(), observationScenario.now()).json();
+    return SharedViewMessage.of(
+            observer,
+            view,
+            observationScenario.seen(),
+            observationScenario.nowNanos(),
+            observationScenario.now())
+        .json();
   }
 }

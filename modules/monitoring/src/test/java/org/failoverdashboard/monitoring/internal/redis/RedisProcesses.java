@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.common.time.Time;
 
 /** Runs real Redis processes as a Sentinel group or a Redis Cluster. */
 final class RedisProcesses implements AutoCloseable {

@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.internal.redis.RedisProcesses.Names;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +29,8 @@ class RedisTopologiesIT {
 
   @TempDir private Path directory;
   private final Time time = new SystemTime();
-  private final StubMonitoringService watched = new StubMonitoringService(ObservationScenario.healthy("eu", "us"));
+  private final StubMonitoringService watched =
+      new StubMonitoringService(ObservationScenario.healthy("eu", "us"));
 
   @Test
   void sentinelSharingSurvivesMasterFailure() {

@@ -6,18 +6,18 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
 
 /** A monitoring stub that serves the observations of one {@link ObservationScenario}. */
 record StubMonitoringService(ObservationScenario scene) implements MonitoringService {
@@ -45,7 +45,8 @@ record StubMonitoringService(ObservationScenario scene) implements MonitoringSer
   @Override
   public List<ClusterObserved> all() {
     return List.of(
-        new ClusterObserved(scene.seen(), ClusterDiagnoser.diagnose(scene.seen(), scene.nowNanos())));
+        new ClusterObserved(
+            scene.seen(), ClusterDiagnoser.diagnose(scene.seen(), scene.nowNanos())));
   }
 
   @Override

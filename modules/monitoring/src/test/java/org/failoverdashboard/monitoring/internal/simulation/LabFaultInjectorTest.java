@@ -16,6 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
@@ -23,8 +25,6 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.internal.simulation.LabControlClient.LabRefusedException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LabFaultInjectorTest {
   private static final UUID ID = new UUID(7, 7);
 
-  private final FixedInventory inventory = new FixedInventory(ObservationScenario.cluster("n1", "n2"));
+  private final FixedInventory inventory =
+      new FixedInventory(ObservationScenario.cluster("n1", "n2"));
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private HttpServer control;
   private LabFaultInjector lab;
@@ -100,8 +101,10 @@ class LabFaultInjectorTest {
   void noNodeBelongsToMissingLab(@TempDir Path empty) {
     LabControlClient nobody = new LabControlClient(empty.resolve("lab-control.properties"));
 
-    assertThat(new LabFaultInjector(null, inventory, new SystemTime()).isLab("orders", "n2")).isFalse();
-    assertThat(new LabFaultInjector(nobody, inventory, new SystemTime()).isLab("orders", "n2")).isFalse();
+    assertThat(new LabFaultInjector(null, inventory, new SystemTime()).isLab("orders", "n2"))
+        .isFalse();
+    assertThat(new LabFaultInjector(nobody, inventory, new SystemTime()).isLab("orders", "n2"))
+        .isFalse();
   }
 
   private void answer(HttpExchange exchange) throws IOException {

@@ -36,5 +36,6 @@ public interface ClusterDiscovery {
    * @param port null for the default port
    * @throws InvalidInputException if an argument is invalid
    */
-  NodeSetupScript setupScript(@Nullable String host, @Nullable Integer port, String user, String database);
+  NodeSetupScript setupScript(
+      @Nullable String host, @Nullable Integer port, String user, String database);
 }

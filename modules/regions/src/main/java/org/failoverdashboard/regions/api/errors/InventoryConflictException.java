@@ -1,6 +1,5 @@
 package org.failoverdashboard.regions.api.errors;
 
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 
 /** Thrown when an edit conflicts with the current inventory. Nothing was changed. */

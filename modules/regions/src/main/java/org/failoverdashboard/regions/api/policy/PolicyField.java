@@ -151,7 +151,9 @@ public enum PolicyField {
     if (type == TimingProfile.class && declared instanceof String word) {
       return TimingProfile.of(word);
     }
-    return type == FailureResponse.class && declared instanceof String word ? FailureResponse.of(word) : declared;
+    return type == FailureResponse.class && declared instanceof String word
+        ? FailureResponse.of(word)
+        : declared;
   }
 
   private static @Nullable Object component(Policy policy, int position) {

@@ -2,8 +2,8 @@ package org.failoverdashboard.regions.api.postgres;
 
 import java.util.List;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /** Checks the privileges of Failover Dashboard's role on a monitored node. */
 public interface NodePrivilegeService {

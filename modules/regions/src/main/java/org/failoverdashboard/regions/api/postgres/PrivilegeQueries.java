@@ -46,7 +46,8 @@ public final class PrivilegeQueries {
    * @param condition true where the current user has it
    * @param grant with %s for the user
    */
-  private record PrivilegeDefinition(String right, String condition, String neededFor, String grant) {}
+  private record PrivilegeDefinition(
+      String right, String condition, String neededFor, String grant) {}
 
   private static final List<PrivilegeDefinition> ANY_VERSION =
       List.of(
@@ -131,7 +132,8 @@ public final class PrivilegeQueries {
 
   /** Before version 15, only superusers can use ALTER SYSTEM. */
   private static PrivilegeDefinition ofSuperuser(PrivilegeDefinition setting) {
-    return new PrivilegeDefinition(setting.right(), SUPERUSER, setting.neededFor(), "ALTER ROLE %s SUPERUSER");
+    return new PrivilegeDefinition(
+        setting.right(), SUPERUSER, setting.neededFor(), "ALTER ROLE %s SUPERUSER");
   }
 
   /** Checks all privileges in one round trip. */

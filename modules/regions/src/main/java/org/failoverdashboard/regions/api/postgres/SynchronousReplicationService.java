@@ -2,9 +2,9 @@ package org.failoverdashboard.regions.api.postgres;
 
 import java.util.List;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.common.events.Actor;
 
 /** Enables and reverts synchronous replication for a cluster, for failover without data loss. */
 public interface SynchronousReplicationService {
@@ -21,8 +21,8 @@ public interface SynchronousReplicationService {
   String enable(String cluster, Actor by) throws InterruptedException;
 
   /**
-   * Restores the server settings (the primary first) and the data loss limit that {@link
-   * #enable} replaced, if it was used. Later manual changes and application names are kept.
+   * Restores the server settings (the primary first) and the data loss limit that {@link #enable}
+   * replaced, if it was used. Later manual changes and application names are kept.
    *
    * @return a message for each restored or kept setting
    * @throws NotInInventoryException if the cluster does not exist

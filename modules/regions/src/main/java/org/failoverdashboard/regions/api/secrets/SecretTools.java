@@ -1,11 +1,11 @@
 package org.failoverdashboard.regions.api.secrets;
 
-import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.internal.secrets.SecretKeyRotation;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +43,8 @@ public final class SecretTools {
    * @throws MissingSecretException if a key is invalid, or a secret cannot be decrypted or skipped
    * @throws SQLException also after waiting 3 s for a lock
    */
-  public static KeyRotationResult reencrypt(DataSource control, String key, String previous, boolean leaving)
-      throws SQLException {
+  public static KeyRotationResult reencrypt(
+      DataSource control, String key, String previous, boolean leaving) throws SQLException {
     return SecretKeyRotation.run(control, key, previous, leaving);
   }
 }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.domain.PasswordReference;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,9 @@ public final class NodePasswords {
   }
 
   public NodePasswords(
-      SecretCipher secretCipher, Function<String, @Nullable String> environment, SecretFiles files) {
+      SecretCipher secretCipher,
+      Function<String, @Nullable String> environment,
+      SecretFiles files) {
     this.secretCipher = secretCipher;
     this.environment = environment;
     this.files = files;

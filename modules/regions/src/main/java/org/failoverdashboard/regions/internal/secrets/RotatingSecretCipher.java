@@ -19,7 +19,8 @@ public final class RotatingSecretCipher implements SecretCipher {
    * @param previous a key that is used only for decryption, if any
    * @throws MissingSecretException if a key is invalid
    */
-  public RotatingSecretCipher(Optional<String> key, Optional<String> previous, SecureRandom random) {
+  public RotatingSecretCipher(
+      Optional<String> key, Optional<String> previous, SecureRandom random) {
     box = key.filter(text -> !text.isBlank()).map(text -> AesGcmCipher.of(text, random));
     other =
         previous

@@ -35,7 +35,8 @@ public final class SecretKeyRotation {
    * @param context the id column that the secret is bound to
    * @param owner an SQL expression for the owner's display name
    */
-  private record EncryptedColumn(String what, String table, String context, String column, String owner) {}
+  private record EncryptedColumn(
+      String what, String table, String context, String column, String owner) {}
 
   /** Qualifies a node name with its cluster, or falls back to the id of a deleted node. */
   private static final String NODE =
@@ -61,7 +62,8 @@ public final class SecretKeyRotation {
               "node_id",
               "upstream",
               OF_NODE),
-          new EncryptedColumn("standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
+          new EncryptedColumn(
+              "standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
           new EncryptedColumn("token signing keys", "signing_key", "id", "sealed_pair", "id"),
           new EncryptedColumn(
               "identity provider tokens",
@@ -85,17 +87,19 @@ public final class SecretKeyRotation {
 
   /** Creates a cipher that encrypts with the first key and decrypts with either. */
   public static SecretCipher cipher(String key, @Nullable String previous) {
-    return new RotatingSecretCipher(Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
+    return new RotatingSecretCipher(
+        Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }
 
   /**
    * @param leaving whether to skip secrets that neither key decrypts
    */
-  public static KeyRotationResult run(DataSource control, String key, String previous, boolean leaving)
-      throws SQLException {
+  public static KeyRotationResult run(
+      DataSource control, String key, String previous, boolean leaving) throws SQLException {
     SecureRandom random = new SecureRandom();
     AesGcmCipher before = AesGcmCipher.of(previous, PREVIOUS, random);
-    SecretKeyRotation rotation = new SecretKeyRotation(AesGcmCipher.of(key, random), before, leaving);
+    SecretKeyRotation rotation =
+        new SecretKeyRotation(AesGcmCipher.of(key, random), before, leaving);
     try (Connection connection = control.getConnection()) {
       connection.setAutoCommit(false);
       try {
@@ -132,9 +136,14 @@ public final class SecretKeyRotation {
   private int each(Connection connection, EncryptedColumn encryptedColumn) throws SQLException {
     String select =
         "select ctid::text, %s, %s, %s from %s where %2$s is not null order by 4"
-            .formatted(encryptedColumn.context(), encryptedColumn.column(), encryptedColumn.owner(), encryptedColumn.table());
+            .formatted(
+                encryptedColumn.context(),
+                encryptedColumn.column(),
+                encryptedColumn.owner(),
+                encryptedColumn.table());
     String update =
-        "update %s set %s = ? where ctid = ?::tid".formatted(encryptedColumn.table(), encryptedColumn.column());
+        "update %s set %s = ? where ctid = ?::tid"
+            .formatted(encryptedColumn.table(), encryptedColumn.column());
     try (PreparedStatement reading = connection.prepareStatement(select);
         PreparedStatement writing = connection.prepareStatement(update);
         ResultSet row = reading.executeQuery()) {

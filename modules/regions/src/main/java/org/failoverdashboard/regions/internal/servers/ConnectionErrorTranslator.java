@@ -11,8 +11,8 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.function.Predicate;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 

@@ -18,29 +18,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.CreateCluster;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
+import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.domain.DeclaredNode;
-import org.failoverdashboard.regions.domain.TopologyWalker;
-import org.failoverdashboard.regions.domain.TopologyWalker.Answer;
 import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.domain.ServerFacts;
+import org.failoverdashboard.regions.domain.TopologyWalker;
+import org.failoverdashboard.regions.domain.TopologyWalker.Answer;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +68,8 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
     Map<String, HostPort> addresses = DiscoveryForms.addresses(form);
     Credentials credentials = new Credentials(seed.user(), password(seed), seed.database());
     FirstAnswer first = firstAnswer(seed.address(), credentials);
-    TopologyWalker topologyWalker = new TopologyWalker(address -> ask(address, credentials), addresses);
+    TopologyWalker topologyWalker =
+        new TopologyWalker(address -> ask(address, credentials), addresses);
     DiscoveredCluster found =
         DiscoveryForms.proposal(
             form, topologyWalker.from(seed.address(), first.facts()), seesStandbys(first));
@@ -156,7 +157,8 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
       if (tooOld.isPresent()) {
         throw new InvalidInputException(tooOld.get().field(), tooOld.get().reason());
       }
-      return new FirstAnswer(DiscoveryQueries.facts(connection), PrivilegeQueries.query(connection));
+      return new FirstAnswer(
+          DiscoveryQueries.facts(connection), PrivilegeQueries.query(connection));
     } catch (SQLException refused) {
       Violation violation = ConnectionErrorTranslator.explain(refused, address, credentials);
       throw new InvalidInputException(violation.field(), violation.reason());
@@ -171,7 +173,8 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
     try (Connection connection = connector.open(address, credentials, inventory.tls())) {
       return new Answer.Facts(DiscoveryQueries.facts(connection));
     } catch (SQLException refused) {
-      return new Answer.QueryFailed(ConnectionErrorTranslator.explain(refused, address, credentials).reason());
+      return new Answer.QueryFailed(
+          ConnectionErrorTranslator.explain(refused, address, credentials).reason());
     }
   }
 

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.common.network.ForbiddenAddresses;
 import org.failoverdashboard.common.network.CidrRange;
+import org.failoverdashboard.common.network.ForbiddenAddresses;
 
 /**
  * Restricts the addresses that nodes may have, to prevent server-side request forgery.
@@ -24,7 +24,8 @@ final class NodeAddressAllowlist {
   private final List<CidrRange> networks;
 
   @Inject
-  NodeAddressAllowlist(@ConfigProperty(name = "failover.nodes.allowed") Optional<List<String>> allowed) {
+  NodeAddressAllowlist(
+      @ConfigProperty(name = "failover.nodes.allowed") Optional<List<String>> allowed) {
     this(allowed.orElse(List.of()));
   }
 

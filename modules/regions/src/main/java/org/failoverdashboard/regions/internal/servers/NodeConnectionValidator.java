@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.domain.PasswordSource;
@@ -58,10 +58,12 @@ public class NodeConnectionValidator {
   }
 
   /** Checks all nodes in parallel, because failing DNS lookups are slow. */
-  private void ofEach(InventoryDraft draft, Function<InventoryDraft.SubmittedNode, Optional<Violation>> question) {
+  private void ofEach(
+      InventoryDraft draft, Function<InventoryDraft.SubmittedNode, Optional<Violation>> question) {
     List<CompletableFuture<Optional<Violation>>> answers =
         draft.changedConnections().stream()
-            .map(submittedNode -> CompletableFuture.supplyAsync(() -> question.apply(submittedNode), threads))
+            .map(submittedNode ->
+                CompletableFuture.supplyAsync(() -> question.apply(submittedNode), threads))
             .toList();
     List<Violation> violations = new ArrayList<>();
     answers.forEach(answer -> answer.join().ifPresent(violations::add));
@@ -84,10 +86,12 @@ public class NodeConnectionValidator {
   private Optional<Violation> check(InventoryDraft.SubmittedNode submittedNode) {
     try {
       Credentials credentials = credentials(submittedNode);
-      return signIn(submittedNode.node(), credentials).map(wrong -> under(submittedNode.path(), wrong));
+      return signIn(submittedNode.node(), credentials)
+          .map(wrong -> under(submittedNode.path(), wrong));
     } catch (MissingSecretException missing) {
       return Optional.of(
-          new Violation(submittedNode.path() + "password_reference", String.valueOf(missing.getMessage())));
+          new Violation(
+              submittedNode.path() + "password_reference", String.valueOf(missing.getMessage())));
     }
   }
 
@@ -122,7 +126,8 @@ public class NodeConnectionValidator {
   private Credentials credentials(InventoryDraft.SubmittedNode submittedNode) {
     DeclaredNode node = submittedNode.node();
     return switch (node.secret()) {
-      case PasswordSource.Plain(String password) -> new Credentials(node.user(), password, node.database());
+      case PasswordSource.Plain(String password) ->
+          new Credentials(node.user(), password, node.database());
       case PasswordSource.Reference(String text) ->
           new Credentials(node.user(), passwords.resolve(text), node.database());
       case PasswordSource.Stored() ->

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 

@@ -8,12 +8,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Properties;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.postgres.SessionSettings;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.postgresql.Driver;
 
 /** Opens short-lived JDBC connections to nodes for discovery, validation and setup. */

@@ -29,7 +29,8 @@ class PatroniApiTest {
   void whatIsNoHostToHttpIsNotReached() {
     PatroniApi api = PatroniApi.parse("http://op:x@{host}:8008").orElseThrow();
 
-    assertThat(List.of("db-1.example.com", "db1", "10.1.0.4", "fd00::4")).allMatch(api::isValidHost);
+    assertThat(List.of("db-1.example.com", "db1", "10.1.0.4", "fd00::4"))
+        .allMatch(api::isValidHost);
     assertThat(List.of("pg_1", "pg.1")).noneMatch(api::isValidHost);
   }
 

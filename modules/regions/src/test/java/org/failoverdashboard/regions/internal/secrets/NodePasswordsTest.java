@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,7 +119,8 @@ class NodePasswordsTest {
 
   @Test
   void encryptionRequiresKey() {
-    RotatingSecretCipher none = new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
+    RotatingSecretCipher none =
+        new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
     assertThatThrownBy(() -> none.encrypt(NODE.value(), "p"))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("openssl rand -base64 32");

@@ -24,7 +24,8 @@ class RotatingSecretCipherTest {
     RotatingSecretCipher both = sealing(NEW, OLD);
 
     assertThat(both.decrypt(NODE, before)).isEqualTo("secret");
-    assertThat(sealing(NEW, null).decrypt(NODE, both.encrypt(NODE, "another"))).isEqualTo("another");
+    assertThat(sealing(NEW, null).decrypt(NODE, both.encrypt(NODE, "another")))
+        .isEqualTo("another");
   }
 
   /** An instance that has not been given the new one as its own yet reads what others write. */
@@ -46,6 +47,7 @@ class RotatingSecretCipherTest {
   }
 
   private static RotatingSecretCipher sealing(String key, @Nullable String previous) {
-    return new RotatingSecretCipher(Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
+    return new RotatingSecretCipher(
+        Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }
 }

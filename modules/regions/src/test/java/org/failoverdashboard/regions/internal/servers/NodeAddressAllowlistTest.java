@@ -40,7 +40,8 @@ class NodeAddressAllowlistTest {
 
   @Test
   void allowsOnlyListedAddresses() {
-    NodeAddressAllowlist listed = new NodeAddressAllowlist(List.of("10.0.0.0/8", " 192.168.7.0/25", "localhost"));
+    NodeAddressAllowlist listed =
+        new NodeAddressAllowlist(List.of("10.0.0.0/8", " 192.168.7.0/25", "localhost"));
 
     assertThat(listed.refusal("10.255.0.1")).isEmpty();
     assertThat(listed.refusal("192.168.7.127")).isEmpty();

@@ -15,9 +15,9 @@ import org.failoverdashboard.lab.BaselineFailover.Moments;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.launcher.CliArguments;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**

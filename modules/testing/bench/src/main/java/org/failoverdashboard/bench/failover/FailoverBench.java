@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
@@ -15,15 +16,14 @@ import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.lab.writers.LocalWriters;
 import org.failoverdashboard.launcher.CliConsole;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure
@@ -103,7 +103,8 @@ public final class FailoverBench {
     }
   }
 
-  private FailoverBenchResult runs(FailoverTrial trial, LabCluster cluster, FailoverScenario scenario) {
+  private FailoverBenchResult runs(
+      FailoverTrial trial, LabCluster cluster, FailoverScenario scenario) {
     List<Run> runs = new ArrayList<>();
     for (int number = 1; number <= settings.runs(); number++) {
       Run run = trial.run();

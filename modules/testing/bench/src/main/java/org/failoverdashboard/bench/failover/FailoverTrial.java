@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.lab.writers.LocalWriters;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.time.Time;
 
 /** One benchmark run, from the injected primary failure until the cluster is healthy again. */
 final class FailoverTrial {
@@ -65,7 +65,8 @@ final class FailoverTrial {
   Run run() {
     LabNode primary = calmPrimary();
     lostBefore.addAll(lostOn(primary));
-    FailoverScenario.Target target = new FailoverScenario.Target(cluster.name(), primary, system.client());
+    FailoverScenario.Target target =
+        new FailoverScenario.Target(cluster.name(), primary, system.client());
     long beforeNanos = time.nanoTime();
     Instant struckAt = time.now();
     scenario.strike(target);

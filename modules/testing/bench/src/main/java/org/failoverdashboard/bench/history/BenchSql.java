@@ -2,8 +2,8 @@ package org.failoverdashboard.bench.history;
 
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.launcher.LauncherException;
 
 /** Runs SQL on a benchmark's database. */
 record BenchSql(DataSource control) {

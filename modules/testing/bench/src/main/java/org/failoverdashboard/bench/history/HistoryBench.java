@@ -21,9 +21,9 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.launcher.CliArguments;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,8 @@ public final class HistoryBench {
     writeAndRead(parsed, directory, commandContext);
   }
 
-  private static void writeAndRead(CliArguments parsed, Path directory, CommandContext commandContext) {
+  private static void writeAndRead(
+      CliArguments parsed, Path directory, CommandContext commandContext) {
     HistoryTrial.Size size =
         new HistoryTrial.Size(
             Duration.ofSeconds(parsed.count("seconds", 60)),
@@ -93,7 +94,8 @@ public final class HistoryBench {
     }
   }
 
-  private static void written(String name, Object result, String table, CommandContext commandContext) {
+  private static void written(
+      String name, Object result, String table, CommandContext commandContext) {
     Path file = commandContext.repository().resolve("target/bench/" + name + ".json");
     ResultFile.write(file, result);
     commandContext.console().print("\n" + table + "\nWritten to " + file);
@@ -104,7 +106,10 @@ public final class HistoryBench {
     DiskSpace.require(
         directory, MEGABYTES + (long) events * BYTES_OF_EVENT / MEGABYTE, "The benchmark of audit");
     AuditResult audit =
-        in(directory, commandContext, control -> new AuditTrial(control, commandContext).run(events));
+        in(
+            directory,
+            commandContext,
+            control -> new AuditTrial(control, commandContext).run(events));
     written("history-audit", audit, audit.table(), commandContext);
     refuseSlow(audit.met());
   }

@@ -11,18 +11,18 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.bench.history.BenchSql.Work;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.UuidV7;
 
 /** One run of the benchmark of history against one database. */
 final class HistoryTrial {
@@ -62,7 +62,8 @@ final class HistoryTrial {
     this.nodes = size.nodes();
     this.commandContext = commandContext;
     this.idGenerator = new UuidV7(commandContext.time(), random);
-    this.begin = commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
+    this.begin =
+        commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
     this.fill = new HistoryFill(sql, begin);
   }
 
@@ -211,7 +212,8 @@ final class HistoryTrial {
     long mark = began;
     long sinceMark = 0;
     try {
-      while (rows < atLeast || commandContext.time().nanoTime() - began < size.seconds().toNanos()) {
+      while (rows < atLeast
+          || commandContext.time().nanoTime() - began < size.seconds().toNanos()) {
         work.run();
         rows += each;
         sinceMark += each;

@@ -12,19 +12,19 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
-import org.failoverdashboard.embedded.ControlDatabaseHandle;
-import org.failoverdashboard.embedded.EmbeddedServerException;
-import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.EmbeddedServerException;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
 
 /**
  * Kills Failover Dashboard and its control database at random times under REST load, then checks
@@ -77,7 +77,8 @@ public final class InstanceCrashTrial {
     UUID incident = incident();
     Set<UUID> answered;
     long unanswered;
-    try (NoteClients clients = NoteClients.start(dashboardServer, incident, commandContext.time())) {
+    try (NoteClients clients =
+        NoteClients.start(dashboardServer, incident, commandContext.time())) {
       for (int i = 0; i < kills; i++) {
         awaitAnswers(clients);
         commandContext.pause(Duration.ofMillis(random.nextInt(LONGEST_LIFE_MS)));
@@ -140,7 +141,8 @@ public final class InstanceCrashTrial {
   private UUID incident() throws SQLException {
     IdGenerator idGenerator = new UuidV7(commandContext.time(), random.split());
     UUID incident = idGenerator.next();
-    try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, commandContext.time())) {
+    try (ControlDatabaseHandle control =
+        ControlDatabaseHandle.open(settings, commandContext.time())) {
       new StandaloneHistory(control.dataSource(), "bench", commandContext.time())
           .append(
               List.of(
@@ -163,7 +165,8 @@ public final class InstanceCrashTrial {
   }
 
   private CrashTrialResult counted(Set<UUID> answered, long unanswered) throws SQLException {
-    try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, commandContext.time())) {
+    try (ControlDatabaseHandle control =
+        ControlDatabaseHandle.open(settings, commandContext.time())) {
       DataSource source = control.dataSource();
       long limit = commandContext.time().nanoTime() + LAST_WRITES.toNanos();
       Counted counted = count(source, answered);

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.DashboardServer;
 
 /** REST clients that continuously add incident notes and collect the acknowledged event IDs. */
 final class NoteClients implements AutoCloseable {

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
@@ -24,7 +25,6 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.postgres.Sql;
 import org.flywaydb.core.Flyway;
 
 /** Kills the event recorder or the control database at random times and checks for lost events. */

@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.failoverdashboard.history.api.StandaloneRecorder;
-import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.history.api.StandaloneRecorder;
+import org.failoverdashboard.history.api.events.EventDurability;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**

@@ -12,9 +12,9 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
@@ -61,19 +61,24 @@ public final class AccessBench {
     Path directory = StateDirectory.of(commandContext.repository(), "bench-access");
     StateDirectory.lockAndClear(directory, "The benchmark of access");
     CliConsole console = commandContext.console();
-    DashboardServer dashboardServer = console.stepWithResult("Starting Failover Dashboard", () -> start(directory));
+    DashboardServer dashboardServer =
+        console.stepWithResult("Starting Failover Dashboard", () -> start(directory));
     ShutdownHook.register("end-program", dashboardServer::kill);
     console.step("Waiting until it is ready", dashboardServer::awaitReady);
     RestLoad asking =
-        new RestLoad(BrowserSession.signIn(dashboardServer.uri(), dashboardServer.adminPassword()), commandContext);
+        new RestLoad(
+            BrowserSession.signIn(dashboardServer.uri(), dashboardServer.adminPassword()),
+            commandContext);
     console.step("Warming up", () -> asking.ask(PATHS, PER_SECOND, WARM_UP));
     console.step(
         "Measuring alone",
         () -> {
           measurements.times(PART, "alone", asking.ask(PATHS, PER_SECOND, length), 0.95, P95_MS);
         });
-    console.step("Measuring with slow headers", () -> beside(dashboardServer, HEADERS, "headers", asking));
-    console.step("Measuring with slow bodies", () -> beside(dashboardServer, BODY, "bodies", asking));
+    console.step(
+        "Measuring with slow headers", () -> beside(dashboardServer, HEADERS, "headers", asking));
+    console.step(
+        "Measuring with slow bodies", () -> beside(dashboardServer, BODY, "bodies", asking));
     measurements.none(PART, "requests not answered with 200", asking.refused());
     dashboardServer.kill();
     Path file = commandContext.repository().resolve("target/bench/access.json");
@@ -82,7 +87,8 @@ public final class AccessBench {
   }
 
   private void beside(DashboardServer dashboardServer, String begun, String what, RestLoad asking) {
-    try (SlowSenders senders = SlowSenders.open(dashboardServer.uri(), connections, begun, A_BYTE_EACH)) {
+    try (SlowSenders senders =
+        SlowSenders.open(dashboardServer.uri(), connections, begun, A_BYTE_EACH)) {
       Histogram spread = asking.ask(PATHS, PER_SECOND, length);
       measurements.times(PART, "beside " + connections + " slow " + what, spread, 0.95, P95_MS);
       measurements.state(PART, "slow " + what + " that were ended meanwhile", senders.ended(), "");

@@ -17,9 +17,9 @@ import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
@@ -85,7 +85,8 @@ public final class AlertsBench {
     measurements.state(METRICS, "slowest of " + SCRAPES + " scrapes", slowest, "ms");
   }
 
-  private static void trouble(LoadTestEnvironment stage, Duration length, Measurements measurements) {
+  private static void trouble(
+      LoadTestEnvironment stage, Duration length, Measurements measurements) {
     Queue<Message> messages = new ConcurrentLinkedQueue<>();
     HttpServer receiver = receiver(messages, stage.environment());
     try {
@@ -107,7 +108,8 @@ public final class AlertsBench {
           messages.isEmpty() ? Double.NaN : (messages.peek().atNanos() - begun.atNanos()) / 1e9;
       measurements.state(ALERTS, "from the end of all servers to the first message", first, "s");
       measurements.state(ALERTS, "messages in " + length.toSeconds() + " s", messages.size(), "");
-      measurements.state(ALERTS, "alerts told", messages.stream().mapToInt(Message::alerts).sum(), "");
+      measurements.state(
+          ALERTS, "alerts told", messages.stream().mapToInt(Message::alerts).sum(), "");
       measurements.state(ALERTS, "processor, of one core", processStats.cpuSince(begun), "%");
     } finally {
       receiver.stop(0);

@@ -12,9 +12,9 @@ import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */

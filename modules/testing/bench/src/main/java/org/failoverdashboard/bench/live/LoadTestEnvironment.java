@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.bench.servers.NodeServers;
-import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
+import org.failoverdashboard.bench.servers.ServerKind;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CommandContext;
@@ -54,8 +54,13 @@ final class LoadTestEnvironment implements AutoCloseable {
 
   /** Starts the servers and one instance, and waits until it has seen every node. */
   static LoadTestEnvironment set(
-      Path directory, ServerKind kind, int nodes, int probeIntervalMs, CommandContext commandContext) {
-    NodeServers servers = kind.servers(sizes(nodes, kind.count()), directory, commandContext.time());
+      Path directory,
+      ServerKind kind,
+      int nodes,
+      int probeIntervalMs,
+      CommandContext commandContext) {
+    NodeServers servers =
+        kind.servers(sizes(nodes, kind.count()), directory, commandContext.time());
     LoadTestEnvironment stage = new LoadTestEnvironment(directory, nodes, servers, commandContext);
     try {
       DashboardServer dashboardServer = stage.begin(FIRST, Map.of());
@@ -112,7 +117,8 @@ final class LoadTestEnvironment implements AutoCloseable {
     unlimited.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
     // As at every start after the first with so many servers.
     unlimited.put(
-        LibertyServer.TUNING, commandContext.variables().getOrDefault(LibertyServer.TUNING, "large"));
+        LibertyServer.TUNING,
+        commandContext.variables().getOrDefault(LibertyServer.TUNING, "large"));
     DashboardServer dashboardServer =
         DashboardServer.start(
             DashboardServerSettings.onFreePorts(
@@ -141,7 +147,9 @@ final class LoadTestEnvironment implements AutoCloseable {
     while (healthy < nodes) {
       if (commandContext.time().nanoTime() - limit > 0) {
         if (healthy >= nodes * ENOUGH) {
-          commandContext.console().print("Only " + healthy + " of " + nodes + " clusters are healthy.");
+          commandContext
+              .console()
+              .print("Only " + healthy + " of " + nodes + " clusters are healthy.");
           return;
         }
         throw new LauncherException(
@@ -195,7 +203,8 @@ final class LoadTestEnvironment implements AutoCloseable {
 
   /** About ten changes a second, until it is closed. */
   ReadOnlyToggler fewChanges() {
-    return ReadOnlyToggler.start(servers.groups().subList(last(), last() + 1), commandContext.time());
+    return ReadOnlyToggler.start(
+        servers.groups().subList(last(), last() + 1), commandContext.time());
   }
 
   private int last() {

@@ -16,12 +16,14 @@ final class ProbeBench {
 
   private ProbeBench() {}
 
-  static void measure(LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
+  static void measure(
+      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
     DashboardServer dashboardServer = stage.first();
     ProcessStats processStats = stage.vitals(dashboardServer);
     tell(stage, measurements, USUAL_MS, settings.length());
     measurements.state("probes", "memory of the program", processStats.residentMb(), "MB");
-    measurements.state("probes", "of it live on the heap", processStats.liveHeapKb() / 1_024.0, "MB");
+    measurements.state(
+        "probes", "of it live on the heap", processStats.liveHeapKb() / 1_024.0, "MB");
     for (int interval : INTERVALS_MS) {
       stage.declare(interval);
       stage.environment().pause(SETTLED);

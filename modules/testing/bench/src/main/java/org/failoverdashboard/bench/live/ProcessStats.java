@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.launcher.LauncherException;
 
 /** Reads the CPU and memory usage of a process on Linux (proc_pid_stat(5)). */
 record ProcessStats(long pid, Time time) {

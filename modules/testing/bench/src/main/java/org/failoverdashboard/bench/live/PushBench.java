@@ -1,8 +1,8 @@
 package org.failoverdashboard.bench.live;
 
 import java.time.Duration;
-import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.browsers.FrameCounts;
+import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 import org.failoverdashboard.embedded.DashboardServer;
 
@@ -20,10 +20,12 @@ final class PushBench {
   private PushBench() {}
 
   /** Many regions, a thousand browsers, a hundred changes a second. */
-  static void measure(LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
+  static void measure(
+      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
     DashboardServer dashboardServer = stage.first();
     ProcessStats processStats = stage.vitals(dashboardServer);
-    try (SimulatedBrowsers crowd = new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
+    try (SimulatedBrowsers crowd =
+        new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
       crowd.open(settings.sessions());
       try (ReadOnlyToggler changes = stage.manyChanges()) {
         stage.environment().pause(WARM_UP);
@@ -41,11 +43,13 @@ final class PushBench {
   }
 
   /** Ten thousand browsers, ten changes a second. */
-  static void measureMany(LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
+  static void measureMany(
+      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
     DashboardServer dashboardServer = stage.first();
     ProcessStats processStats = stage.vitals(dashboardServer);
     long before = processStats.liveHeapKb();
-    try (SimulatedBrowsers crowd = new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
+    try (SimulatedBrowsers crowd =
+        new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
       crowd.open(settings.many());
       stage.environment().pause(MANY_WARM_UP);
       double each = (processStats.liveHeapKb() - before) / (double) settings.many();

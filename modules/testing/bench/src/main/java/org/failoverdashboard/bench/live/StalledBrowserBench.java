@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.browsers.ReceivedPush;
+import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 import org.failoverdashboard.embedded.DashboardServer;
 
@@ -54,9 +54,11 @@ final class StalledBrowserBench {
     }
   }
 
-  static void measure(LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
+  static void measure(
+      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
     DashboardServer dashboardServer = stage.first();
-    try (SimulatedBrowsers crowd = new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
+    try (SimulatedBrowsers crowd =
+        new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
       Known reference = new Known();
       crowd.openOne((pushed, at) -> reference.heard(pushed), 0);
       List<Known> known = new ArrayList<>();
@@ -73,7 +75,8 @@ final class StalledBrowserBench {
         measurements.state("paused", "committed to received, p99 while all read", all, "ms");
         members.forEach(member -> member.reads(false));
         FrameCounts tally = counted(stage, settings, crowd);
-        measurements.times("paused", "committed to received by the others", tally.latency, 0.99, P99_MS);
+        measurements.times(
+            "paused", "committed to received by the others", tally.latency, 0.99, P99_MS);
         measurements.none("paused", "changes lost by the others", tally.lost);
       }
       List<Integer> heard = known.stream().map(one -> one.messages.get()).toList();

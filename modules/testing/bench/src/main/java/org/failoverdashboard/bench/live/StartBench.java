@@ -17,15 +17,15 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
@@ -100,7 +100,8 @@ public final class StartBench {
     ProcessStats.Moment before = processStats.now();
     console.step("Measuring", () -> commandContext.pause(length));
     measurements.ask(PART, "memory, resident", processStats.residentMb(), "MB", RESIDENT_MB);
-    measurements.ask(PART, "processor, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
+    measurements.ask(
+        PART, "processor, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
     again.stop();
 
     Path file = commandContext.repository().resolve("target/bench/start.json");

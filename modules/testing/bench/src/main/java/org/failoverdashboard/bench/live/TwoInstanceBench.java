@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.bench.Histogram;
-import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.browsers.ReceivedPush;
+import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 import org.failoverdashboard.embedded.DashboardServer;
 
@@ -33,11 +33,13 @@ final class TwoInstanceBench {
 
   private TwoInstanceBench() {}
 
-  static void measure(LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
+  static void measure(
+      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
     TwoInstanceBench part = new TwoInstanceBench();
     DashboardServer second = stage.startSecond();
     stage.environment().pause(settings.settle());
-    try (SimulatedBrowsers here = new SimulatedBrowsers(stage.door(stage.first()), stage.environment());
+    try (SimulatedBrowsers here =
+            new SimulatedBrowsers(stage.door(stage.first()), stage.environment());
         SimulatedBrowsers there = new SimulatedBrowsers(stage.door(second), stage.environment())) {
       here.openOne((pushed, at) -> part.seen(pushed), 0);
       there.openOne(part::told, 0);
@@ -85,8 +87,10 @@ final class TwoInstanceBench {
         unmatched++;
       }
     }
-    measurements.state("two", "changes a second", latency.total() / (double) length.toSeconds(), "");
-    measurements.times("two", "committed in one, received through the other", latency, 0.99, P99_MS);
+    measurements.state(
+        "two", "changes a second", latency.total() / (double) length.toSeconds(), "");
+    measurements.times(
+        "two", "committed in one, received through the other", latency, 0.99, P99_MS);
     measurements.none("two", "told by the other without a commit", unmatched);
   }
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.PortAllocator;
 
 /**
  * Fake primaries that speak the PostgreSQL protocol on one thread. A real server uses about 1 ms of
@@ -19,7 +19,8 @@ final class FakePostgresServers implements NodeServers {
   FakePostgresServers(List<Integer> sizes, Time time) {
     int from = 0;
     for (int size : sizes) {
-      servers.add(new FakePostgres(servers.size(), from, size, PortAllocator.shared().next(), time));
+      servers.add(
+          new FakePostgres(servers.size(), from, size, PortAllocator.shared().next(), time));
       from += size;
     }
   }

@@ -6,12 +6,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.time.Time;
 
 /** Provides real PostgreSQL servers for a load benchmark. */
 final class RealServers implements NodeServers {

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.launcher.LauncherException;
 
 /** The server implementation selected by {@code --servers}. */
 public enum ServerKind {

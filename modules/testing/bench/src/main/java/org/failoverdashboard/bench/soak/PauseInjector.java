@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.time.Time;
 
 /**
  * Stalls an instance by suspending its process or forcing a full garbage collection. Not

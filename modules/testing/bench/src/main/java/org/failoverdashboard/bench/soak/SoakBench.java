@@ -14,15 +14,15 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**

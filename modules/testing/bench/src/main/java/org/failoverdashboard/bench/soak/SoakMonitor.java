@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.common.time.Time;
 
 /** Polls and counts cluster diagnoses during a soak test. */
 final class SoakMonitor {

@@ -36,7 +36,11 @@ record SoakResult(
     long commits) {
 
   static SoakResult of(
-      Duration length, Duration jitter, SoakMonitor watch, PauseInjector pauseInjector, List<LabWriter> writers) {
+      Duration length,
+      Duration jitter,
+      SoakMonitor watch,
+      PauseInjector pauseInjector,
+      List<LabWriter> writers) {
     long worstGap =
         writers.stream()
             .map(LabWriter::longestGap)

@@ -38,7 +38,8 @@ class RecorderCrashTrialIT {
     // A server that runs as another user has to get through.
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
     try {
-      CrashTrialResult killed = new RecorderCrashTrial(directory, seed, CommandContext.ofProcess()).run(kills);
+      CrashTrialResult killed =
+          new RecorderCrashTrial(directory, seed, CommandContext.ofProcess()).run(kills);
       OUT.println(killed.table());
 
       assertThat(killed.missing()).as(killed.table()).isZero();

@@ -2,6 +2,7 @@ package org.failoverdashboard.bench.servers;
 
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -9,7 +10,6 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 

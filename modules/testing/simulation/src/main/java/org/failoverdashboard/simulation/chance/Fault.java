@@ -19,13 +19,15 @@ enum Fault {
   }),
 
   RESTART((simulationRun, about) -> {
-    simulationRun.fault(about.node(), "shut down:", () -> simulationRun.server(about.node()).shutDown());
+    simulationRun.fault(
+        about.node(), "shut down:", () -> simulationRun.server(about.node()).shutDown());
     return () -> simulationRun.server(about.node()).start(about.recovery());
   }),
   FIREWALL_REJECT((simulationRun, about) -> simulationRun.reject(about.node())),
   SHORT_OUTAGE((simulationRun, about) -> {
     List<String> others = simulationRun.othersThan(about.node());
-    simulationRun.fault(about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), others));
+    simulationRun.fault(
+        about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), others));
     simulationRun
         .scheduler()
         .after(
@@ -44,7 +46,8 @@ enum Fault {
     return () -> {};
   }),
   POWER_OFF((simulationRun, about) -> {
-    simulationRun.fault(about.node(), "without power:", () -> simulationRun.server(about.node()).powerOff());
+    simulationRun.fault(
+        about.node(), "without power:", () -> simulationRun.server(about.node()).powerOff());
     return () -> simulationRun.server(about.node()).start(about.recovery());
   }),
 
@@ -71,19 +74,22 @@ enum Fault {
 
   ISOLATE((simulationRun, about) -> {
     List<String> others = simulationRun.othersThan(about.node());
-    simulationRun.fault(about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), others));
+    simulationRun.fault(
+        about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), others));
     return () -> others.forEach(other -> simulationRun.heal(about.node(), other));
   }),
 
   OBSERVERS_LOSE((simulationRun, about) -> {
     List<String> hosts = simulationRun.machines().stream().map(InstanceHost::host).toList();
-    simulationRun.fault(about.node(), "cut from all observers:", () -> simulationRun.isolate(about.node(), hosts));
+    simulationRun.fault(
+        about.node(), "cut from all observers:", () -> simulationRun.isolate(about.node(), hosts));
     return () -> hosts.forEach(host -> simulationRun.heal(about.node(), host));
   }),
 
   OBSERVER_LOSES((simulationRun, about) -> {
     String host = about.machine(simulationRun).host();
-    simulationRun.fault(about.node(), "cut from " + host + ":", () -> simulationRun.cut(about.node(), host, true));
+    simulationRun.fault(
+        about.node(), "cut from " + host + ":", () -> simulationRun.cut(about.node(), host, true));
     return () -> simulationRun.heal(about.node(), host);
   }),
 
@@ -91,7 +97,9 @@ enum Fault {
     List<String> standbys =
         about.spec().names().stream().filter(name -> !name.equals(about.node())).toList();
     simulationRun.fault(
-        about.node(), "cut from all standbys:", () -> simulationRun.isolate(about.node(), standbys));
+        about.node(),
+        "cut from all standbys:",
+        () -> simulationRun.isolate(about.node(), standbys));
     return () -> standbys.forEach(name -> simulationRun.heal(about.node(), name));
   }),
 
@@ -148,19 +156,22 @@ enum Fault {
   }),
 
   DISK_WEDGED((simulationRun, about) -> {
-    simulationRun.fault(about.node(), "disk wedged:", () -> simulationRun.server(about.node()).wedge(true));
+    simulationRun.fault(
+        about.node(), "disk wedged:", () -> simulationRun.server(about.node()).wedge(true));
     return () -> simulationRun.server(about.node()).wedge(false);
   }),
 
   REPLAY_PAUSED((simulationRun, about) -> {
-    simulationRun.fault(about.node(), "replay paused:", () -> simulationRun.server(about.node()).pauseReplay(true));
+    simulationRun.fault(
+        about.node(), "replay paused:", () -> simulationRun.server(about.node()).pauseReplay(true));
     return () -> simulationRun.server(about.node()).pauseReplay(false);
   }),
 
   REJECTING((simulationRun, about) -> {
     FailureKind kind =
         about.bothWays() ? FailureKind.TOO_MANY_CONNECTIONS : FailureKind.AUTHENTICATION;
-    simulationRun.fault(about.node(), kind + ":", () -> simulationRun.server(about.node()).rejectAll(kind));
+    simulationRun.fault(
+        about.node(), kind + ":", () -> simulationRun.server(about.node()).rejectAll(kind));
     return () -> simulationRun.server(about.node()).reject(null);
   }),
 
@@ -176,7 +187,8 @@ enum Fault {
    * nobody gives the standby that is just being promoted other data.
    */
   RESTORED((simulationRun, about) -> {
-    if (simulationRun.server(about.node()).standby() && !simulationRun.isFailingOver(about.node())) {
+    if (simulationRun.server(about.node()).standby()
+        && !simulationRun.isFailingOver(about.node())) {
       simulationRun.restore(about.node(), about.calls());
     }
     return () -> {};
@@ -267,7 +279,8 @@ enum Fault {
   }
 
   private static Runnable phase(SimulationRun simulationRun, Phase phase) {
-    simulationRun.fault("the control database is " + phase, () -> simulationRun.control().phase(phase));
+    simulationRun.fault(
+        "the control database is " + phase, () -> simulationRun.control().phase(phase));
     return () -> simulationRun.control().phase(Phase.UP);
   }
 

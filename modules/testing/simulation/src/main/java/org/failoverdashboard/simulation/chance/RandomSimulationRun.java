@@ -9,9 +9,9 @@ import org.failoverdashboard.simulation.chance.Fault.About;
 import org.failoverdashboard.simulation.observer.DisabledSafeguard;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
-import org.failoverdashboard.simulation.world.SimulationStats;
 import org.failoverdashboard.simulation.world.SimulationRun;
 import org.failoverdashboard.simulation.world.SimulationRunSpec;
+import org.failoverdashboard.simulation.world.SimulationStats;
 
 /**
  * A simulation run whose configuration, faults and delays derive from a seed. After the faults are
@@ -80,7 +80,8 @@ public final class RandomSimulationRun {
       FinalState ending = settle(simulationRun);
       simulationRun.tally().ending(ending.name());
     } catch (RuntimeException broken) {
-      throw new FailedWorld(seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), broken);
+      throw new FailedWorld(
+          seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), broken);
     }
   }
 

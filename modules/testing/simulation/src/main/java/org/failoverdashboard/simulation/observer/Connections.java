@@ -8,8 +8,8 @@ import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.net.HostNetwork;
-import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.ServerSession;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.jspecify.annotations.Nullable;
 
 /** The control connection of each node: one piece of work at a time uses it. */

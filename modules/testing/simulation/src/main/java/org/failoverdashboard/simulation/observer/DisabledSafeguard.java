@@ -82,7 +82,8 @@ public enum DisabledSafeguard {
 
   MassFailureDetector.Limits stormLimits() {
     return this == STORM_IGNORED
-        ? new MassFailureDetector.Limits(1, Integer.MAX_VALUE, Duration.ofSeconds(10), Duration.ofMinutes(1))
+        ? new MassFailureDetector.Limits(
+            1, Integer.MAX_VALUE, Duration.ofSeconds(10), Duration.ofMinutes(1))
         : MassFailureDetector.Limits.DEFAULT;
   }
 

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
-import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.records.ControlStatements;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 
 /**
  * The environment of a simulated instance.

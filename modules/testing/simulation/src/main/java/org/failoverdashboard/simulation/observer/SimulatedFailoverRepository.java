@@ -12,9 +12,9 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -31,10 +31,10 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
-import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
-import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.records.ControlStatements;
 import org.failoverdashboard.simulation.records.ControlTables;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
 
 /** Implements an instance's failover repository on the simulated control database. */
 final class SimulatedFailoverRepository implements FailoverRepository, Voters {
@@ -70,11 +70,17 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public FailoverClaim claim(UUID id, UUID incident, PreFailoverTopology preFailoverTopology, Decision decision, long token)
+  public FailoverClaim claim(
+      UUID id,
+      UUID incident,
+      PreFailoverTopology preFailoverTopology,
+      Decision decision,
+      long token)
       throws FailoverLogException {
     change(tables -> sql.claim(tables, id, incident, preFailoverTopology, decision, holder, token));
     NodeId target = ControlStatements.target(decision);
-    return new FailoverClaim(id, incident, preFailoverTopology.cluster().term() + 1, preFailoverTopology, token, target);
+    return new FailoverClaim(
+        id, incident, preFailoverTopology.cluster().term() + 1, preFailoverTopology, token, target);
   }
 
   @Override
@@ -98,7 +104,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public void recordResult(PendingOperation ordered, Decision decision, long token) throws FailoverLogException {
+  public void recordResult(PendingOperation ordered, Decision decision, long token)
+      throws FailoverLogException {
     change(tables -> sql.refuse(tables, ordered, holder, token));
   }
 
@@ -129,14 +136,16 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException {
     if (disabledSafeguard != DisabledSafeguard.INTENT_SKIPPED) {
       change(tables -> sql.intend(tables, claim, steps, holder), FailoverLog.WRITE_TIMEOUT);
     }
   }
 
   @Override
-  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException {
+  public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
+      throws FailoverLogException {
     change(tables -> sql.intendCut(tables, claim, upstreams, holder), FailoverLog.WRITE_TIMEOUT);
   }
 
@@ -146,7 +155,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException {
+  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+      throws FailoverLogException {
     change(tables -> sql.publish(tables, claim, primary, nothingLost, holder));
     published.now(claim.electorate().cluster().id(), claim.term(), primary.id());
   }
@@ -188,7 +198,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public String intendFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
+  public String intendFollow(Cluster cluster, Node standby, long token)
+      throws FailoverLogException {
     change(tables -> sql.intendFollow(tables, cluster, standby, holder, token));
     return lastUpstream(standby);
   }
@@ -254,7 +265,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
 
   private static void requireDone(boolean changed) throws FailoverLogException {
     if (!changed) {
-      throw new FailoverLogException(NOT_LEADING, "another observer leads, or the term has moved on");
+      throw new FailoverLogException(
+          NOT_LEADING, "another observer leads, or the term has moved on");
     }
   }
 

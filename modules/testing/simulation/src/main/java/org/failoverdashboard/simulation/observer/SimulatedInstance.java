@@ -8,17 +8,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
-import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
+import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
@@ -26,20 +28,18 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.domain.ConnectionProbe;
 import org.failoverdashboard.monitoring.domain.ExitEvidence;
-import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
+import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
-import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.kernel.Promise;
-import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
-import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.records.ControlTables;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
 
 /** A simulated Failover Dashboard instance that runs the production supervision code. */
 public final class SimulatedInstance {
@@ -71,10 +71,12 @@ public final class SimulatedInstance {
     this.process = process;
     this.around = around;
     this.connections = new Connections(process, around.network(), around.servers());
-    this.monitoringService = new SimulatedMonitoringService(process, connections, around.sabotage(), this::observed);
+    this.monitoringService =
+        new SimulatedMonitoringService(process, connections, around.sabotage(), this::observed);
     this.memory = new Memory(cluster -> monitoringService.changed(around.sabotage().of(cluster)));
     this.keepaliveRequester =
-        new KeepaliveRequester(new SimulatedReceiverTimeouts(process, connections, monitoringService), process.time());
+        new KeepaliveRequester(
+            new SimulatedReceiverTimeouts(process, connections, monitoringService), process.time());
     this.lease = new SimulatedLease(around.control(), process, holder);
     this.records =
         new SimulatedFailoverRepository(
@@ -94,7 +96,8 @@ public final class SimulatedInstance {
             emitter,
             Actor.observer(process.name()),
             process.time());
-    this.snapshotFactory = new SnapshotFactory(monitoringService, database, lease, records, brake, process.time());
+    this.snapshotFactory =
+        new SnapshotFactory(monitoringService, database, lease, records, brake, process.time());
     this.workDispatcher = new PendingWorkDispatcher(records, lease, snapshotFactory);
     this.rejoinCoordinator =
         new RejoinCoordinator(

@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -19,18 +20,17 @@ import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
-import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.kernel.Promise;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Holds the cluster monitors of one simulated instance. */
@@ -83,7 +83,9 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
         new Observation(node.id(), process.name(), process.time().now(), atNanos, result));
     if (result instanceof ProbeResult.Answered answered) {
       histories.seenOn(
-          node, answered.state().timeline(), (read, history) -> watch.recordHistory(read.id(), history));
+          node,
+          answered.state().timeline(),
+          (read, history) -> watch.recordHistory(read.id(), history));
     }
   }
 

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
-import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
-import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.ServerSession;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /**
  * Implements node operations on simulated servers, mirroring the production SQL statement by
@@ -63,7 +63,8 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException, InterruptedException {
+  public StandbyPosition detach(Node standby, Duration patience)
+      throws NodeOperationException, InterruptedException {
     if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
       Cut uncut = on(standby, ANSWER, SimulatedNodeOperations::read);
       return new StandbyPosition(standby, uncut.position(), uncut.timeline(), uncut.paused());
@@ -78,7 +79,9 @@ final class SimulatedNodeOperations implements NodeOperations {
       if (!cut.receiving()) {
         int timeline = Math.max(cut.timeline(), timelineSeen.applyAsInt(standby));
         Lsn position =
-            disabledSafeguard == DisabledSafeguard.POSITIONS_INVENTED ? new Lsn(Long.MAX_VALUE) : cut.position();
+            disabledSafeguard == DisabledSafeguard.POSITIONS_INVENTED
+                ? new Lsn(Long.MAX_VALUE)
+                : cut.position();
         return new StandbyPosition(standby, position, timeline, cut.paused());
       }
       process.time().sleep(POLL);
@@ -108,7 +111,8 @@ final class SimulatedNodeOperations implements NodeOperations {
       throws NodeOperationException, InterruptedException {
     boolean allowed = on(standby, ANSWER, this::promoteUnlessFollowing);
     if (!allowed) {
-      throw new NodeOperationException(false, standby.name() + " has an upstream again: not promoted");
+      throw new NodeOperationException(
+          false, standby.name() + " has an upstream again: not promoted");
     }
     long begun = process.time().nanoTime();
     while (process.time().nanoTime() - begun < patience.toNanos()) {
@@ -122,7 +126,9 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   private boolean promoteUnlessFollowing(SimulatedServer server) {
-    boolean cut = server.settings().upstream().isEmpty() || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
+    boolean cut =
+        server.settings().upstream().isEmpty()
+            || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
     if (server.standby() && !cut) {
       return false;
     }
@@ -270,7 +276,8 @@ final class SimulatedNodeOperations implements NodeOperations {
 
   @Override
   public void reattach(Node standby, String upstream) throws NodeOperationException {
-    uninterrupted(standby, server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST, "")));
+    uninterrupted(
+        standby, server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST, "")));
   }
 
   private boolean setUpstream(FailoverStep step, SimulatedServer server, String upstream) {
@@ -296,7 +303,8 @@ final class SimulatedNodeOperations implements NodeOperations {
     T now() throws NodeException, InterruptedException;
   }
 
-  private <T> T on(Node node, Duration patience, Question<T> question) throws NodeOperationException {
+  private <T> T on(Node node, Duration patience, Question<T> question)
+      throws NodeOperationException {
     return uninterrupted(node, question, patience);
   }
 
@@ -317,7 +325,8 @@ final class SimulatedNodeOperations implements NodeOperations {
     }
   }
 
-  private <T> T doing(Node node, Doing<T> work) throws NodeOperationException, InterruptedException {
+  private <T> T doing(Node node, Doing<T> work)
+      throws NodeOperationException, InterruptedException {
     try {
       return work.now();
     } catch (NodeException failure) {

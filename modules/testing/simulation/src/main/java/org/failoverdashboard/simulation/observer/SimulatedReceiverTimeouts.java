@@ -3,8 +3,8 @@ package org.failoverdashboard.simulation.observer;
 import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
+import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
@@ -12,7 +12,8 @@ import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.jspecify.annotations.Nullable;
 
 /** Changes {@code wal_receiver_timeout} on simulated standbys. */
-record SimulatedReceiverTimeouts(SimulatedProcess process, Connections connections, SimulatedMonitoringService watches)
+record SimulatedReceiverTimeouts(
+    SimulatedProcess process, Connections connections, SimulatedMonitoringService watches)
     implements KeepaliveRequester.Standbys {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 

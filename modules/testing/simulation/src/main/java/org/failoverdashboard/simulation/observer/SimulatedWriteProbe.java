@@ -7,8 +7,8 @@ import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
-import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.ServerSession;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs write probes on a simulated primary over a persistent connection. */

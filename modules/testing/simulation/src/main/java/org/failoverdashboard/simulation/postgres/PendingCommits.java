@@ -3,8 +3,8 @@ package org.failoverdashboard.simulation.postgres;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.failoverdashboard.monitoring.domain.WriteStallDetector;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
+import org.failoverdashboard.monitoring.domain.WriteStallDetector;
 
 /** Commits that wait: for the disk first, then for the synchronous standbys. */
 final class PendingCommits {

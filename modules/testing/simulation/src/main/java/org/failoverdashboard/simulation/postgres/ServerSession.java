@@ -7,9 +7,9 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
-import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.Scheduler;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,8 @@ public final class ServerSession implements NodeMonitor.Session {
   private @Nullable Runnable abandon;
   private NodeException.Exit exit = NodeException.Exit.NOT_SEEN;
 
-  private ServerSession(SimulatedProcess process, HostNetwork network, SimulatedServer server, int life) {
+  private ServerSession(
+      SimulatedProcess process, HostNetwork network, SimulatedServer server, int life) {
     this.process = process;
     this.network = network;
     this.server = server;
@@ -75,7 +76,8 @@ public final class ServerSession implements NodeMonitor.Session {
   public ServerState probe(Duration patience) throws NodeException, InterruptedException {
     Scheduler scheduler = process.scheduler();
     long sent = scheduler.now();
-    Function<Duration, ServerState> seen = call(patience, there -> SimulatedProbeRow.of(there, scheduler.now()));
+    Function<Duration, ServerState> seen =
+        call(patience, there -> SimulatedProbeRow.of(there, scheduler.now()));
     return seen.apply(Duration.ofNanos(scheduler.now() - sent));
   }
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
-import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 
 /** The result of a probe query on a simulated server. */
 final class SimulatedProbeRow {

@@ -33,7 +33,8 @@ public final class WalSenders {
       return;
     }
     int has = standby.wal().size();
-    ReplicationConnection connection = new ReplicationConnection(server, standby, itsLife, has, scheduler.now());
+    ReplicationConnection connection =
+        new ReplicationConnection(server, standby, itsLife, has, scheduler.now());
     connections.add(connection);
     network.send(
         server.name(),

@@ -13,9 +13,9 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
@@ -59,14 +59,17 @@ public final class ControlStatements {
     ControlTables.ClusterRow row = tables.row(preFailoverTopology.cluster().id());
     Cluster now = row.cluster();
     boolean next =
-        !termsCompared || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
+        !termsCompared
+            || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
     boolean ours = next && !now.paused();
     if (!ours || !held(tables, holder, token)) {
       return false;
     }
     row.raiseTerm();
     NodeId target = target(decision);
-    tables.failovers().add(new FailoverRow(id, incident, preFailoverTopology, now.term() + 1, target));
+    tables
+        .failovers()
+        .add(new FailoverRow(id, incident, preFailoverTopology, now.term() + 1, target));
     books.claimed(preFailoverTopology, now.term() + 1, decision.rule(), holder);
     return true;
   }
@@ -88,7 +91,8 @@ public final class ControlStatements {
     return ours && tables.refused(ordered);
   }
 
-  public boolean adopt(ControlTables tables, Cluster cluster, NodeId primary, String holder, long token) {
+  public boolean adopt(
+      ControlTables tables, Cluster cluster, NodeId primary, String holder, long token) {
     ControlTables.ClusterRow row = tables.row(cluster.id());
     boolean ours =
         row.cluster().term() == cluster.term()
@@ -103,7 +107,11 @@ public final class ControlStatements {
     return true;
   }
 
-  public boolean intend(ControlTables tables, FailoverClaim claim, Map<FailoverStep, List<Node>> steps, String holder) {
+  public boolean intend(
+      ControlTables tables,
+      FailoverClaim claim,
+      Map<FailoverStep, List<Node>> steps,
+      String holder) {
     FailoverRow row = running(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
@@ -112,7 +120,8 @@ public final class ControlStatements {
     return true;
   }
 
-  public boolean intendCut(ControlTables tables, FailoverClaim claim, Map<Node, String> upstreams, String holder) {
+  public boolean intendCut(
+      ControlTables tables, FailoverClaim claim, Map<Node, String> upstreams, String holder) {
     FailoverRow row = running(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
@@ -166,7 +175,12 @@ public final class ControlStatements {
   }
 
   private boolean correct(
-      ControlTables tables, Cluster cluster, FailoverStep step, Node node, String holder, long token) {
+      ControlTables tables,
+      Cluster cluster,
+      FailoverStep step,
+      Node node,
+      String holder,
+      long token) {
     Cluster now = tables.cluster(cluster.id());
     boolean ours = now.term() == cluster.term() && !now.paused();
     if (!ours || node.id().equals(now.primary()) || !held(tables, holder, token)) {
@@ -258,7 +272,8 @@ public final class ControlStatements {
     return tables.failovers().stream()
         .filter(FailoverRow::running)
         .map(row ->
-            new FailoverClaim(row.id, row.incident, row.term, electorate(tables, row), token, row.target))
+            new FailoverClaim(
+                row.id, row.incident, row.term, electorate(tables, row), token, row.target))
         .toList();
   }
 
@@ -280,7 +295,8 @@ public final class ControlStatements {
     Map<ClusterId, Long> last = new LinkedHashMap<>();
     tables.failovers().stream()
         .filter(row -> row.completed() && row.target == null)
-        .forEach(row -> last.merge(row.preFailoverTopology.cluster().id(), row.endedAt(), Math::max));
+        .forEach(
+            row -> last.merge(row.preFailoverTopology.cluster().id(), row.endedAt(), Math::max));
     Map<ClusterId, Duration> since = new LinkedHashMap<>();
     last.forEach(
         (cluster, at) -> since.put(cluster, Duration.ofNanos(Math.max(0, tables.now() - at))));

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,12 @@ final class FailoverRow {
   /**
    * @param target of a switchover; null for a failover
    */
-  FailoverRow(UUID id, UUID incident, PreFailoverTopology preFailoverTopology, long term, @Nullable NodeId target) {
+  FailoverRow(
+      UUID id,
+      UUID incident,
+      PreFailoverTopology preFailoverTopology,
+      long term,
+      @Nullable NodeId target) {
     this.id = id;
     this.incident = incident;
     this.preFailoverTopology = preFailoverTopology;
@@ -98,7 +103,8 @@ final class FailoverRow {
         promoting != null
             && intents.entrySet().stream()
                 .anyMatch(entry ->
-                    entry.getKey().step() == FailoverStep.RESTORE && entry.getValue().order() > promoted);
+                    entry.getKey().step() == FailoverStep.RESTORE
+                        && entry.getValue().order() > promoted);
     return new FailoverProgress(promoting, fencing, upstreams, heldBack);
   }
 

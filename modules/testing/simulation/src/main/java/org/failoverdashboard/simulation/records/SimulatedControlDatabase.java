@@ -3,9 +3,9 @@ package org.failoverdashboard.simulation.records;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.Scheduler;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
 /** The simulated control database server. Each request is one transaction, executed on arrival. */
@@ -66,7 +66,11 @@ public final class SimulatedControlDatabase {
     return ask(asking, true, change, patience);
   }
 
-  private <T> T ask(SimulatedProcess asking, boolean writes, Function<ControlTables, T> question, Duration patience)
+  private <T> T ask(
+      SimulatedProcess asking,
+      boolean writes,
+      Function<ControlTables, T> question,
+      Duration patience)
       throws SimulatedDatabaseException, InterruptedException {
     asking.call();
     Promise<Answer<T>> answered = new Promise<>(asking);
@@ -74,12 +78,16 @@ public final class SimulatedControlDatabase {
     Answer<T> answer =
         answered
             .await(patience)
-            .orElseThrow(() -> new SimulatedDatabaseException("no answer for " + patience.toMillis() + " ms"));
+            .orElseThrow(() ->
+                new SimulatedDatabaseException("no answer for " + patience.toMillis() + " ms"));
     return answer.value().orElseThrow(() -> new SimulatedDatabaseException(answer.failure()));
   }
 
   private <T> void arrived(
-      SimulatedProcess asking, boolean writes, Function<ControlTables, T> question, Promise<Answer<T>> answered) {
+      SimulatedProcess asking,
+      boolean writes,
+      Function<ControlTables, T> question,
+      Promise<Answer<T>> answered) {
     long delay = phase == Phase.SLOW ? scheduler.random().nextLong(6_000_000_000L) : 200_000;
     scheduler.afterNanos(
         delay,

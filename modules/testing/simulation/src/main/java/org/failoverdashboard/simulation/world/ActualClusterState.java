@@ -31,7 +31,9 @@ final class ActualClusterState implements ClusterInvariantChecker.Ground {
 
   @Override
   public boolean intended(FailoverStep step, NodeId node) {
-    return simulationRun.statements().intended(simulationRun.tables(), spec.cluster().id(), step, node);
+    return simulationRun
+        .statements()
+        .intended(simulationRun.tables(), spec.cluster().id(), step, node);
   }
 
   @Override

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
+import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the safety invariants of one cluster at every event that could violate them. */
@@ -144,14 +144,16 @@ final class ClusterInvariantChecker {
   void look() {
     Cluster now = ground.recorded();
     if (now != recorded && now.term() < recorded.term()) {
-      throw new InvariantViolation("terms-grow", "term " + now.term() + " follows " + recorded.term());
+      throw new InvariantViolation(
+          "terms-grow", "term " + now.term() + " follows " + recorded.term());
     }
     recorded = now;
   }
 
   void acknowledged(SimulatedServer by, WalRecord walRecord, int index) {
     if (by.settings().readOnly()) {
-      throw new InvariantViolation("fenced", by.name() + " is fenced, and acknowledged " + walRecord);
+      throw new InvariantViolation(
+          "fenced", by.name() + " is fenced, and acknowledged " + walRecord);
     }
     if (restored.contains(by)) {
       diverged++;
@@ -170,14 +172,16 @@ final class ClusterInvariantChecker {
     diverged++;
   }
 
-  void claimed(PreFailoverTopology preFailoverTopology, long newTerm, String rule, String observer) {
+  void claimed(
+      PreFailoverTopology preFailoverTopology, long newTerm, String rule, String observer) {
     untouched("a failover was claimed by rule " + rule);
     if (newTerm != term + 1) {
       throw new InvariantViolation("terms-grow", "term " + newTerm + " follows " + term);
     }
     term = newTerm;
     if (ground.running() > 1) {
-      throw new InvariantViolation("one-failover", "term " + newTerm + " began before the last had ended");
+      throw new InvariantViolation(
+          "one-failover", "term " + newTerm + " began before the last had ended");
     }
     switchover = rule.equals(SWITCHOVER);
     if (rule.isBlank()) {
@@ -215,7 +219,8 @@ final class ClusterInvariantChecker {
     Node node = node(server);
     boolean givenBack = step == FailoverStep.RELEASE && node.id().equals(named);
     if (!givenBack && !ground.intended(step, node.id())) {
-      throw new InvariantViolation("intent-first", step + " of " + server.name() + " was never intended");
+      throw new InvariantViolation(
+          "intent-first", step + " of " + server.name() + " was never intended");
     }
     respected(step.name(), server);
   }
@@ -225,11 +230,13 @@ final class ClusterInvariantChecker {
     respected("fencing", server);
     Node node = node(server);
     if (!ground.intended(FailoverStep.FENCE, node.id())) {
-      throw new InvariantViolation("intent-first", "fencing of " + server.name() + " was never intended");
+      throw new InvariantViolation(
+          "intent-first", "fencing of " + server.name() + " was never intended");
     }
     boolean primary = node.id().equals(ground.recorded().primary());
     if (primary && !ground.replacing(node.id())) {
-      throw new InvariantViolation("primary-kept", "the published primary " + server.name() + " was fenced");
+      throw new InvariantViolation(
+          "primary-kept", "the published primary " + server.name() + " was fenced");
     }
   }
 
@@ -243,13 +250,15 @@ final class ClusterInvariantChecker {
     restored.remove(server);
     boolean primary = node(server).id().equals(ground.recorded().primary());
     if (primary && server == head && server.takesWrites()) {
-      throw new InvariantViolation("primary-kept", "the primary " + server.name() + " was made a standby");
+      throw new InvariantViolation(
+          "primary-kept", "the primary " + server.name() + " was made a standby");
     }
   }
 
   private void respected(String what, SimulatedServer server) {
     if (node(server).maintenance()) {
-      throw new InvariantViolation("maintenance", what + " of " + server.name() + ", which is maintained");
+      throw new InvariantViolation(
+          "maintenance", what + " of " + server.name() + ", which is maintained");
     }
   }
 
@@ -272,7 +281,8 @@ final class ClusterInvariantChecker {
         && spec.cluster().policy().maxLossBytes() == 0
         && !switchover
         && !outOfHands) {
-      throw new InvariantViolation("loss", server.name() + " is promoted, and nothing says what is lost");
+      throw new InvariantViolation(
+          "loss", server.name() + " is promoted, and nothing says what is lost");
     }
     promotedInTerm = term;
     promoting = server;

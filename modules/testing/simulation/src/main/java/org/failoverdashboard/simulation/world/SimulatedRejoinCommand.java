@@ -21,7 +21,9 @@ final class SimulatedRejoinCommand implements RejoinAction {
   public void begin(
       Cluster cluster, Node node, Node primary, String applicationName, Consumer<Result> ended) {
     SimulatedServer server = simulationRun.server(node.name());
-    simulationRun.scheduler().at(simulationRun.scheduler().now(), () -> begin(server, primary, ended));
+    simulationRun
+        .scheduler()
+        .at(simulationRun.scheduler().now(), () -> begin(server, primary, ended));
   }
 
   private void begin(SimulatedServer server, Node primary, Consumer<Result> ended) {
@@ -32,7 +34,9 @@ final class SimulatedRejoinCommand implements RejoinAction {
     simulationRun.booksOf(server.name()).rejoins(server);
     simulationRun.trace().add(server.name(), "gets a new base backup of " + primary.name());
     server.kill();
-    simulationRun.scheduler().after(TAKES, () -> finish(server, simulationRun.server(primary.name()), ended));
+    simulationRun
+        .scheduler()
+        .after(TAKES, () -> finish(server, simulationRun.server(primary.name()), ended));
   }
 
   private void finish(SimulatedServer server, SimulatedServer primary, Consumer<Result> ended) {

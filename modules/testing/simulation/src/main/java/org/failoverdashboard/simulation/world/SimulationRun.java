@@ -13,14 +13,14 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -30,16 +30,19 @@ import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.observer.DisabledSafeguard;
 import org.failoverdashboard.simulation.observer.InstanceEnvironment;
 import org.failoverdashboard.simulation.postgres.ServerEventListener;
-import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
-import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.failoverdashboard.simulation.records.ControlStatements;
 import org.failoverdashboard.simulation.records.ControlTables;
+import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 import org.jspecify.annotations.Nullable;
 
 /** One deterministic simulation run of servers, clients, instances and networks in virtual time. */
 public final class SimulationRun
-    implements ServerEventListener, ControlStatements.Books, InstanceEnvironment.Effects, AutoCloseable {
+    implements ServerEventListener,
+        ControlStatements.Books,
+        InstanceEnvironment.Effects,
+        AutoCloseable {
   private static final Duration SERVER_TICK = Duration.ofMillis(100);
   private static final String BY_HAND = "by hand";
 
@@ -79,7 +82,9 @@ public final class SimulationRun
     this.disabledSafeguard = disabledSafeguard;
     this.statements =
         new ControlStatements(
-            this, disabledSafeguard != DisabledSafeguard.TOKEN_IGNORED, disabledSafeguard != DisabledSafeguard.TERM_NOT_COMPARED);
+            this,
+            disabledSafeguard != DisabledSafeguard.TOKEN_IGNORED,
+            disabledSafeguard != DisabledSafeguard.TERM_NOT_COMPARED);
     spec.clusters().forEach(this::found);
     this.invariantChecker = new TimedInvariantChecker(this);
     for (int i = 1; i <= spec.observers(); i++) {
@@ -92,13 +97,15 @@ public final class SimulationRun
   private void found(ClusterSpec spec) {
     tables.add(spec.cluster());
     for (String name : spec.names()) {
-      SimulatedServer server = new SimulatedServer(name, spec.cluster().id().toString(), scheduler, network, this);
+      SimulatedServer server =
+          new SimulatedServer(name, spec.cluster().id().toString(), scheduler, network, this);
       server.settings().synchronous(spec.synchronous());
       servers.put(name, server);
     }
     SimulatedServer primary = server(spec.names().getFirst());
     spec.names().stream().skip(1).forEach(name -> server(name).beginAsStandbyOf(primary));
-    ClusterInvariantChecker kept = new ClusterInvariantChecker(spec, new ActualClusterState(this, spec));
+    ClusterInvariantChecker kept =
+        new ClusterInvariantChecker(spec, new ActualClusterState(this, spec));
     books.add(kept);
     spec.names().forEach(name -> booksByNode.put(name, kept));
     client(spec, "client of " + spec.cluster().name());
@@ -124,7 +131,8 @@ public final class SimulationRun
 
   /** A client that writes to whoever is published. */
   public void client(ClusterSpec spec, String host) {
-    new SimulatedClient(host, scheduler, network, () -> published(spec), 300_000_000, false).start();
+    new SimulatedClient(host, scheduler, network, () -> published(spec), 300_000_000, false)
+        .start();
   }
 
   /** A client that writes to one server for ever, from its own host or from another. */
@@ -173,7 +181,9 @@ public final class SimulationRun
 
   /** How every server stands now, a line each. */
   public String state() {
-    return servers.values().stream().map(SimulatedServer::toString).collect(Collectors.joining("\n"));
+    return servers.values().stream()
+        .map(SimulatedServer::toString)
+        .collect(Collectors.joining("\n"));
   }
 
   public SimulationStats tally() {
@@ -304,7 +314,8 @@ public final class SimulationRun
     UUID id = new UUID(scheduler.random().nextLong(), scheduler.random().nextLong());
     Actor operator = Actor.person("operator");
     tables.order(
-        new PendingOperation(id, spec.cluster().id(), kind, node, lifts, operator, "it is ordered"));
+        new PendingOperation(
+            id, spec.cluster().id(), kind, node, lifts, operator, "it is ordered"));
   }
 
   private NodeId recordedNode(ClusterSpec spec, String name) {
@@ -414,7 +425,8 @@ public final class SimulationRun
     SimulatedServer primary = published(cluster.spec());
     boolean rejected =
         machines.stream()
-            .flatMap(instanceHost -> instanceHost.observer().sees(cluster.spec().cluster().id()).stream())
+            .flatMap(instanceHost ->
+                instanceHost.observer().sees(cluster.spec().cluster().id()).stream())
             .allMatch(seen ->
                 seen.observations()
                     .primary()
@@ -492,7 +504,8 @@ public final class SimulationRun
   }
 
   @Override
-  public void claimed(PreFailoverTopology preFailoverTopology, long term, String rule, String observer) {
+  public void claimed(
+      PreFailoverTopology preFailoverTopology, long term, String rule, String observer) {
     simulationStats.claimed(rule);
     Cluster cluster = preFailoverTopology.cluster();
     trace.add("records", "term " + term + " of " + cluster.name() + " is claimed by " + observer);

@@ -60,13 +60,18 @@ final class TimedInvariantChecker {
         && !node.maintenance()
         && !server.rejecting()
         && simulationRun.control().phase() == SimulatedControlDatabase.Phase.UP
-        && simulationRun.machines().stream().anyMatch(instanceHost -> reaches(instanceHost, server, books.head()));
+        && simulationRun.machines().stream()
+            .anyMatch(instanceHost -> reaches(instanceHost, server, books.head()));
   }
 
   private boolean reaches(InstanceHost instanceHost, SimulatedServer server, SimulatedServer head) {
     return instanceHost.leading()
-        && simulationRun.network().openFor(Duration.ofSeconds(5), instanceHost.host(), server.name())
+        && simulationRun
+            .network()
+            .openFor(Duration.ofSeconds(5), instanceHost.host(), server.name())
         && simulationRun.network().openFor(Duration.ofSeconds(5), instanceHost.host(), head.name())
-        && simulationRun.network().openFor(Duration.ofSeconds(5), instanceHost.host(), SimulatedControlDatabase.HOST);
+        && simulationRun
+            .network()
+            .openFor(Duration.ofSeconds(5), instanceHost.host(), SimulatedControlDatabase.HOST);
   }
 }
