@@ -16,7 +16,7 @@ import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What README.md and the pages of docs show can be followed, typed and sent as it stands there. */
+/** Checks the links, commands, settings and inventory examples in the documentation. */
 class DocumentsTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
@@ -35,7 +35,7 @@ class DocumentsTest {
       Pattern.compile("<include location=\"\\$\\{server\\.config\\.dir}/([^\"]*)\"");
 
   @Test
-  void everyLinkLeadsSomewhere() throws IOException {
+  void everyLinkResolves() throws IOException {
     List<String> lost = new ArrayList<>();
     int links = 0;
     for (Path page : pages()) {
@@ -73,7 +73,7 @@ class DocumentsTest {
   }
 
   @Test
-  void everyCommandAndOptionIsOneThatTheHelpLists() throws IOException {
+  void everyCommandAndOptionIsInTheHelp() throws IOException {
     String help = Files.readString(ROOT.resolve("modules/launcher/src/main/bash/help.txt"));
     List<String> unknown = new ArrayList<>();
     int commands = 0;
@@ -98,7 +98,7 @@ class DocumentsTest {
   }
 
   @Test
-  void everyExampleOfAnInventoryIsRead() throws IOException {
+  void everyInventoryExampleParses() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/inventory.md"));
     int read = 0;
     for (MatchResult block : BLOCK.matcher(page).results().toList()) {
@@ -116,7 +116,7 @@ class DocumentsTest {
   }
 
   @Test
-  void everySettingThatAnExampleGivesIsThere() throws IOException {
+  void everySettingInAnExampleIsDocumented() throws IOException {
     String known = Files.readString(ROOT.resolve("docs/settings.md"));
     List<String> unknown = new ArrayList<>();
     int settings = 0;
@@ -141,9 +141,9 @@ class DocumentsTest {
     assertThat(settings).isGreaterThan(20);
   }
 
-  private static List<Path> pages() throws IOException {
+  static List<Path> pages() throws IOException {
     try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-      return Stream.concat(Stream.of(ROOT.resolve("README.md"), ROOT.resolve("SECURITY.md")), docs)
+      return Stream.concat(Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve), docs)
           .filter(page -> page.toString().endsWith(".md"))
           .toList();
     }

@@ -1,35 +1,30 @@
 package org.failoverdashboard.web.access;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.rest.PathAliases;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
-/**
- * The tables of {@code docs/access.md} are generated from the permission table. Run with {@code
- * -Ddocs.write=true} to update them.
- */
+/** Checks the permission tables in the manual against the code. */
 class AccessDocumentTest {
-  private static final Path DOCUMENT = Path.of("..", "docs", "access.md");
-  private static final String BEGIN = "<!-- written by AccessDocumentTest -->\n";
+  private static final Path DOCUMENT = Path.of("../docs/reference/security.md");
 
   @Test
   void theDocumentMatchesThePermissionTable() throws IOException {
-    String text = Files.readString(DOCUMENT);
-    String head = text.substring(0, text.indexOf(BEGIN) + BEGIN.length());
-    if (Boolean.getBoolean("docs.write")) {
-      Files.writeString(DOCUMENT, head + tables());
-    }
-
-    assertThat(Files.readString(DOCUMENT)).isEqualTo(head + tables());
+    String[] around = Files.readString(DOCUMENT).split("(?s)(?<=<!-- generated: permissions -->).*?(?=<!-- end generated -->)", 2);
+String expected = around[0] + "\n\n" + tables() + "\n" + around[1];
+if (Boolean.getBoolean("docs.write")) { Files.writeString(DOCUMENT, expected); }
+assertThat(Files.readString(DOCUMENT)).as("regenerate with -Ddocs.write=true").isEqualTo(expected);
   }
 
   private static String tables() {
@@ -49,8 +44,8 @@ class AccessDocumentTest {
     return Stream.concat(
             Stream.of(
                 "### " + title + "\n",
-                "| operation | viewer | operator | admin | auditor | per-cluster role |",
-                "|---|---|---|---|---|---|"),
+                "| Operation | Roles | Per-cluster role |",
+                "|---|---|---|"),
             PermissionTable.all().stream()
                 .filter(row -> row.way() == entryPointType)
                 .map(AccessDocumentTest::row))
@@ -74,10 +69,8 @@ class AccessDocumentTest {
   }
 
   private static String row(AccessRule row) {
-    String cells =
-        Stream.of(Role.VIEWER, Role.OPERATOR, Role.ADMIN, Role.AUDITOR)
-            .map(role -> row.self() ? "own account" : row.may().contains(role) ? "yes" : "")
-            .collect(Collectors.joining(" | "));
-    return "| `%s` | %s | %s |".formatted(name(row), cells, reach(row));
+    List<String> allowed = Arrays.stream(Role.values()).filter(row.may()::contains).map(role -> role.name().toLowerCase(Locale.ROOT)).toList();
+String roles = allowed.size() == Role.values().length ? "all" : String.join(", ", allowed);
+    return "| `%s` | %s | %s |".formatted(name(row), row.self() ? "own account" : roles, reach(row));
   }
 }

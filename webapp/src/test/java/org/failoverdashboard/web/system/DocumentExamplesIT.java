@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The calls and statements that README.md and the pages of docs show, as they stand there. */
+/** Runs the API calls and SQL statements of the documentation against a real instance. */
 final class DocumentExamplesIT {
   private static final Path ROOT = Path.of("..");
   private static final JsonMapper JSON = new JsonMapper();
@@ -52,7 +52,7 @@ final class DocumentExamplesIT {
   private final Path directory = system.directory("examples");
 
   @Test
-  void everyCallIsTaken() throws Exception {
+  void everyCurlExampleSucceeds() throws Exception {
     system.program().awaitHealthy();
     // Whatever is asked about the past needs one, and some pages speak of things made elsewhere.
     String incident = system.anIncident();
@@ -100,9 +100,9 @@ final class DocumentExamplesIT {
     assertThat(calls).as("none is left out").isEqualTo(shown).isGreaterThan(25);
   }
 
-  /** Those of inventory.md, none of whose servers is asked; one to discover is the lab's. */
+  /** Imports run without connecting to their nodes; discovery uses a lab node. */
   @Test
-  void everyDocumentOfAnInventoryIsTaken() throws Exception {
+  void everyInventoryExampleIsAccepted() throws Exception {
     system.program().awaitHealthy();
     String page = Files.readString(ROOT.resolve("docs/inventory.md"));
     List<String> taken = new ArrayList<>();
@@ -205,7 +205,7 @@ final class DocumentExamplesIT {
 
   /** In the control database, which has all the tables that pages speak of. Nothing of it stays. */
   @Test
-  void everyStatementIsTaken() throws Exception {
+  void everySqlExampleSucceeds() throws Exception {
     int blocks = 0;
     try (Connection control =
             Objects.requireNonNull(system.program().program().database()).connect("failover");
@@ -238,7 +238,7 @@ final class DocumentExamplesIT {
   }
 
   @Test
-  void everyResourceThatIsNamedIsThere() throws Exception {
+  void everyDocumentedEndpointExists() throws Exception {
     JsonNode paths =
         JSON.readTree(adminRestClient.page("/openapi/openapi.json").text()).path("paths");
     List<String> unknown = new ArrayList<>();
@@ -278,9 +278,10 @@ final class DocumentExamplesIT {
   }
 
   private static List<Path> pages() throws IOException {
-    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(Stream.of(ROOT.resolve("README.md")), docs.sorted())
           .filter(page -> page.toString().endsWith(".md"))
+.filter(page -> !page.startsWith(ROOT.resolve("docs/development/adr")))
           .toList();
     }
   }

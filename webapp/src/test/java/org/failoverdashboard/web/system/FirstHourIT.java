@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * "Watch your own cluster" of the README, and the page on old primaries, followed by somebody who
- * types what stands there and pastes what the program prints. {@code ./failover test --long} builds
+ * Follows the quickstart and the rejoin page as a new user would. {@code ./failover test --long} builds
  * all that is run here before; other tests of this module may run before the launcher is there.
  */
 @Tag("long")
@@ -42,7 +41,7 @@ final class FirstHourIT {
   }
 
   private void follow(DebianHosts hosts) throws IOException {
-    String page = section(Files.readString(ROOT.resolve("README.md")), "Watch your own cluster");
+    String page = section(Files.readString(ROOT.resolve("docs/getting-started/quickstart.md")), "Monitor your own cluster");
     String rejoin = Files.readString(ROOT.resolve("docs/rejoin.md"));
     prepareRejoin(hosts, rejoin);
 
@@ -50,7 +49,7 @@ final class FirstHourIT {
     type(shown(page, "read -rs PGPASSWORD"));
     String add = shown(page, "./failover add 10.1.0.4 --region");
     String needs = hosts.failover(type(add), PASSWORD).text();
-    String sql = between(needs, "in psql on the primary:", "At a shell of every server");
+    String sql = between(needs, "on the primary, as a superuser:", "Run this in a shell on every server");
     hosts.psql(1, type(sql.stripIndent().strip()) + "\n" + PASSWORD + "\n" + PASSWORD);
     for (int host = 1; host <= 3; host++) {
       hosts.shell(host, type(shown(needs, "echo 'hostssl")));
@@ -91,10 +90,10 @@ final class FirstHourIT {
   private void prepareRejoin(DebianHosts hosts, String page) throws IOException {
     String install = shown(page, "install -m 755").replaceFirst(" *#.*", "");
     hosts.psql(1, between(page, "```sql\n", "```").replace("…", PASSWORD));
-    String lines = between(page, "for every other one:\n\n```\n", "```");
+    String lines = between(page, "and reload:\n\n```\n", "```");
     String passwords = between(page, "(mode 600):\n\n```\n", "```").replace("…", PASSWORD);
     for (int host = 1; host <= 3; host++) {
-      hosts.asRoot(host, "cd %s && %s".formatted(ROOT.resolve("docs"), install));
+      hosts.asRoot(host, "cd %s && %s".formatted(ROOT.resolve("modules/failover/src/main/bash"), install));
       hosts.shell(
           host,
           """

@@ -1,44 +1,37 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
-/**
- * The last part of {@code docs/alerts.md} is the table of alerts as people read it; run with {@code
- * -Ddocs.write=true} to take a change over.
- */
+/** Checks the alert reference in the manual against the code. */
 class AlertDocumentTest {
-  private static final Path DOCUMENT = Path.of("..", "..", "docs", "alerts.md");
-  private static final String BEGIN = "<!-- written by AlertDocumentTest -->\n";
+  private static final Path DOCUMENT = Path.of("../../docs/operations/monitoring.md");
 
   @Test
-  void theDocumentSaysWhatTheTableDoes() throws IOException {
-    String text = Files.readString(DOCUMENT);
-    String wanted = text.substring(0, text.indexOf(BEGIN) + BEGIN.length()) + kinds();
-    if (Boolean.getBoolean("docs.write")) {
-      Files.writeString(DOCUMENT, wanted);
-    }
-
-    assertThat(Files.readString(DOCUMENT)).isEqualTo(wanted);
+  void documentMatchesAlertTable() throws IOException {
+    String[] around = Files.readString(DOCUMENT).split("(?s)(?<=<!-- generated: alerts -->).*?(?=<!-- end generated -->)", 2);
+String expected = around[0] + "\n\n" + kinds() + "\n" + around[1];
+if (Boolean.getBoolean("docs.write")) { Files.writeString(DOCUMENT, expected); }
+assertThat(Files.readString(DOCUMENT)).as("regenerate with -Ddocs.write=true").isEqualTo(expected);
   }
 
   private static String kinds() {
     return AlertRules.ROWS.stream().map(AlertDocumentTest::part).collect(Collectors.joining("\n"));
   }
 
-  /** Each has an address of its own, for links in messages. */
+  /** Each alert has a heading, so that runbook URLs can link to it. */
   private static String part(AlertRule kind) {
     return """
     ### %s
 
-    **%s**, when %s%s. It is over when %s.
+    Severity: **%s**. Opens when %s%s. Resolves when %s.
 
     %s
     """
@@ -56,10 +49,10 @@ class AlertDocumentTest {
       return "";
     }
     if (steady.toMillis() < 1_000) {
-      return ", for " + steady.toMillis() + " ms";
+      return " (after " + steady.toMillis() + " ms)";
     }
     return steady.toSeconds() < 60
-        ? ", for " + steady.toSeconds() + " s"
-        : ", for " + steady.toMinutes() + " min";
+        ? " (after " + steady.toSeconds() + " s)"
+        : " (after " + steady.toMinutes() + " min)";
   }
 }

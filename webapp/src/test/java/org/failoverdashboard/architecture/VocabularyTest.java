@@ -1,0 +1,74 @@
+package org.failoverdashboard.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Keeps nonstandard terms out of the manual and the page templates. Identifiers are exempt. */
+class VocabularyTest {
+  /** The glossary in docs/concepts/overview.md has the terms to use instead. */
+  private static final Pattern NONSTANDARD =
+      Pattern.compile(
+          """
+          (?ix) (?<![\\w-]) (
+            (the|this)\\s+program | nobody | somebody | whoever | people | person | rights
+            | tells? | told | mend(s|ed)? | observers? | watch(es|ed|ing)? | silent | away | cut
+            | (an|by)\\s+order | ordered | lift(s|ed)? | elector(ate|s) | home(coming)?
+            | empty(ing)?\\s+(a|the)\\s+region | appointments? | brake | hands\\s+off | seal(s|ed)?
+            | patience | hesitation | ledger | carr(y|ies|ied)\\s+(out|on) | tend(s|ed)?
+            | sign\\s+of\\s+life | company | foundations | worlds | drawn? | looks?\\s+(at|after)
+          ) (?![\\w-])
+          """);
+
+  private static final Pattern VISIBLE_ATTRIBUTE =
+      Pattern.compile("(?:[lL]abel|title|placeholder|alt|(?:name=\"(?:label|hint|title)\"|<h:[^<>]*)\\s+value)=\"([^\"]*)\"");
+
+  @Test
+  void manualUsesStandardTerms() throws IOException {
+    assertThat(DocumentsTest.pages())
+        .filteredOn(page -> !page.startsWith("../docs/development/adr"))
+        .hasSizeGreaterThan(20)
+        .allSatisfy(page -> assertThat(inMarkdown(Files.readString(page))).isEmpty());
+  }
+
+  @Test
+  void templatesUseStandardTerms() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("src/main/webapp"))) {
+      assertThat(files.filter(file -> file.toString().endsWith(".xhtml")))
+          .hasSizeGreaterThan(20)
+          .allSatisfy(page -> assertThat(inTemplate(Files.readString(page))).isEmpty());
+    }
+  }
+
+  @Test
+  void findsTermsInVisibleTextButNotInCode() {
+    assertThat(inMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```")).containsExactly("Nobody");
+    assertThat(inTemplate("<a class=\"home\" title=\"Rights\">#{person.name} #{x ? 'is away' : ''} told</a>"))
+        .containsExactlyInAnyOrder("Rights", "away", "told");
+  }
+
+  private static List<String> inMarkdown(String page) {
+    return terms(page.replaceAll("(?s)```.*?```|`[^`]*`|]\\([^)]*\\)", " "));
+  }
+
+  private static List<String> inTemplate(String page) {
+    // Of an expression, only string literals with several words count as text.
+    String markup = Pattern.compile("#\\{[^}]*}").matcher(page.replaceAll("(?s)<!--.*?-->|<code.*?</code>", " "))
+        .replaceAll(expression -> Pattern.compile("'[^']*'").matcher(expression.group()).results().map(MatchResult::group)
+            .filter(literal -> literal.contains(" ")).collect(Collectors.joining(" ")).replaceAll("[^\\w-]", " "));
+    String attributes = VISIBLE_ATTRIBUTE.matcher(markup).results().map(found -> found.group(1)).collect(Collectors.joining(" "));
+    return terms(markup.replaceAll("<[^>]*>", " ") + " " + attributes);
+  }
+
+  private static List<String> terms(String text) {
+    return NONSTANDARD.matcher(text).results().map(MatchResult::group).toList();
+  }
+}
