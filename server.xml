@@ -32,7 +32,7 @@
   <include location="liberty-config/microprofile.xml"/>
   <!-- The launcher copies liberty-config/admin-center.xml here when FAILOVER_ADMIN_CENTER_PASSWORD is set. -->
   <include location="${server.output.dir}/admin-center.xml" optional="true"/>
-  <!-- A link to the administrator's own file, which overrides the files above (docs/console.md). -->
+  <!-- A link to the administrator's own file, which overrides the files above (docs/reference/configuration.md). -->
   <include location="${server.output.dir}/conf/server.xml" optional="true"/>
 
   <!-- Scan only archives with a beans.xml. Scanning all libraries adds seconds to startup. -->

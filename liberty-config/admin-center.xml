@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Liberty's console at https://host:9443/adminCenter (docs/console.md). FAILOVER_ADMIN_CENTER_PASSWORD enables it and sets
+  Liberty's console at https://host:9443/adminCenter (docs/reference/configuration.md). FAILOVER_ADMIN_CENTER_PASSWORD enables it and sets
   the password of the user admin-center. It adds seconds to startup. It does not throttle failed sign-ins, so it has a
   dedicated user.
 -->

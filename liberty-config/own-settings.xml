@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Your settings. This file overrides all other configuration and is kept on upgrade. docs/console.md lists which changes
-  need a restart. Each FAILOVER_X in docs/settings.md is the variable failover.x here.
+  Your settings. This file overrides all other configuration and is kept on upgrade. docs/reference/configuration.md lists which changes
+  need a restart. Each FAILOVER_X in docs/reference/configuration.md is the variable failover.x here.
 -->
 <server description="Own settings">
   <!-- The minimum level logged to standard output: INFO, AUDIT, WARNING, ERROR, OFF. -->

@@ -211,7 +211,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Builds and tests the frontend; see docs/adr/0007-pages-are-bundled-in-the-maven-build.md. -->
+      <!-- Builds and tests the frontend; see docs/development/adr/0007-pages-are-bundled-in-the-maven-build.md. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -1,4 +1,4 @@
-# Prometheus alerting rules for the metrics in docs/metrics.md. If you use the built-in alerts (docs/alerts.md)
+# Prometheus alerting rules for the metrics in docs/reference/metrics-and-events.md. If you use the built-in alerts (docs/operations/monitoring.md)
 # you still need the group failover-dashboard, which detects a stopped instance. Runbook paths are in this repository.
 groups:
   - name: failover-clusters
@@ -10,14 +10,14 @@ groups:
         annotations:
           summary: The primary of {{ $labels.cluster }} has failed and the cluster does not accept writes
           description: Check on the cluster page why no failover has completed.
-          runbook_url: docs/alerts.md#primary-lost
+          runbook_url: docs/operations/monitoring.md#primary-lost
       - alert: FailoverRefused
         expr: max(failover_incidents_open{state="blocked"}) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} failovers are blocked"
           description: Clients cannot write. Check the reason on the cluster page, then restore the primary or force a failover.
-          runbook_url: docs/alerts.md#failover-refused
+          runbook_url: docs/operations/monitoring.md#failover-refused
       - alert: FailoverNoPrimary
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"no_primary|primary_rejecting|primary_unreachable"}) == 1
         for: 1m
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: Cluster {{ $labels.cluster }} has no usable primary
           description: Clients may be unable to write. Check each node on the cluster page.
-          runbook_url: docs/alerts.md#no-primary
+          runbook_url: docs/operations/monitoring.md#no-primary
       - alert: FailoverTwoPrimaries
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis="two_primaries"}) == 1
         for: 10s
@@ -33,7 +33,7 @@ groups:
         annotations:
           summary: Two nodes of {{ $labels.cluster }} accept writes (split brain)
           description: Data can diverge. Block client access to one node and select the correct primary on the cluster page.
-          runbook_url: docs/alerts.md#two-primaries
+          runbook_url: docs/operations/monitoring.md#two-primaries
       - alert: FailoverWritesStalled
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"commits_stalled|writes_stalled"}) == 1
         for: 30s
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: Commits on {{ $labels.cluster }} are stalled
           description: Clients cannot commit. Check the synchronous standbys and the primary's disk.
-          runbook_url: docs/alerts.md#writes-stalled
+          runbook_url: docs/operations/monitoring.md#writes-stalled
       - alert: FailoverNoStandby
         expr: |
           count by (cluster) (group by (cluster, node) (failover_node_up)) > 1
@@ -51,7 +51,7 @@ groups:
         annotations:
           summary: The primary of {{ $labels.cluster }} has no available standby
           description: A failed primary could not be replaced. Restore a standby.
-          runbook_url: docs/alerts.md#no-standby
+          runbook_url: docs/operations/monitoring.md#no-standby
       - alert: FailoverReplicationLag
         expr: |
           (max by (cluster, node, region) (failover_node_replication_lag_seconds) > 300
@@ -62,7 +62,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has a replay lag of more than 5 min or 50 MB"
           description: The standby serves stale data. Check for long queries, a slow disk or insufficient bandwidth.
-          runbook_url: docs/alerts.md#lag
+          runbook_url: docs/operations/monitoring.md#lag
       - alert: FailoverPrimarySlow
         expr: |
           max by (cluster, node, region) (failover_node_probe_seconds and on (cluster, node, instance) failover_node_role{role="primary"} == 1) > 1
@@ -71,7 +71,7 @@ groups:
         annotations:
           summary: The primary {{ $labels.node }} takes more than 1 s to respond
           description: Client queries may be slow too. Check the host's load and the network.
-          runbook_url: docs/alerts.md#slow
+          runbook_url: docs/operations/monitoring.md#slow
       - alert: FailoverSlowCommits
         expr: |
           max by (cluster) (failover_cluster_commit_seconds) > 0.5
@@ -81,7 +81,7 @@ groups:
         annotations:
           summary: Commits on {{ $labels.cluster }} take more than 500 ms
           description: Client writes are slow. Check the primary's disk and the synchronous standbys.
-          runbook_url: docs/alerts.md#slow-commits
+          runbook_url: docs/operations/monitoring.md#slow-commits
       - alert: FailoverRegionLost
         expr: |
           count by (region) (group by (region, node, cluster) (failover_node_up)) > 1
@@ -93,7 +93,7 @@ groups:
         annotations:
           summary: No node in region {{ $labels.region }} responds
           description: Check on the overview that each affected cluster has a primary.
-          runbook_url: docs/alerts.md#region-lost
+          runbook_url: docs/operations/monitoring.md#region-lost
       - alert: FailoverNotReady
         expr: min by (cluster) (failover_cluster_ready) == 0 unless on (cluster) (failover_cluster_paused == 1)
         for: 5m
@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: Cluster {{ $labels.cluster }} is not ready for failover
           description: A failed primary would not be replaced. See the Readiness page.
-          runbook_url: docs/alerts.md#not-ready
+          runbook_url: docs/operations/monitoring.md#not-ready
       - alert: FailoverPaused
         expr: max by (cluster) (failover_cluster_paused) == 1
         for: 15m
@@ -109,14 +109,14 @@ groups:
         annotations:
           summary: Automatic failover of {{ $labels.cluster }} is paused
           description: A failed primary would not be replaced. Resume automatic failover after the maintenance.
-          runbook_url: docs/alerts.md#paused
+          runbook_url: docs/operations/monitoring.md#paused
       - alert: FailoverTooOften
         expr: max by (cluster) (changes(failover_cluster_term[1h])) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }} has changed its primary {{ $value }} times within an hour"
           description: Each change interrupts clients. Check the incident reports for a common cause.
-          runbook_url: docs/alerts.md#failover
+          runbook_url: docs/operations/monitoring.md#failover
 
   - name: failover-dashboard
     rules:
@@ -127,7 +127,7 @@ groups:
         annotations:
           summary: Failover Dashboard instance {{ $labels.instance }} is unresponsive
           description: Failover needs a running instance. Check the host and the service.
-          runbook_url: docs/alerts.md#observer-lost
+          runbook_url: docs/operations/monitoring.md#observer-lost
       - alert: FailoverControlDatabaseAway
         expr: failover_dependency_up{dependency="control-database"} == 0
         for: 1m
@@ -135,7 +135,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach the control database"
           description: This instance cannot start a failover. Check the control database and the network.
-          runbook_url: docs/alerts.md#control-database-away
+          runbook_url: docs/operations/monitoring.md#control-database-away
       - alert: FailoverRedisAway
         expr: failover_dependency_up{dependency="redis"} == 0
         for: 1m
@@ -143,14 +143,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach Redis"
           description: Failover continues, but instances do not share live status. Check Redis and the network.
-          runbook_url: docs/alerts.md#redis-away
+          runbook_url: docs/operations/monitoring.md#redis-away
       - alert: FailoverHistoryLost
         expr: increase(failover_events_dropped_total[15m]) > 0 or increase(failover_samples_dropped_total[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has dropped events or samples"
           description: The history has gaps. Check the control database and the journal's disk space.
-          runbook_url: docs/alerts.md#history-not-written
+          runbook_url: docs/operations/monitoring.md#history-not-written
       - alert: FailoverDashboardSlow
         expr: |
           histogram_quantile(0.95, sum by (le, instance) (rate(http_server_request_duration_seconds_bucket{http_route=~"/api/v1/.*"}[5m]))) > 1
@@ -159,7 +159,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a p95 REST latency of more than 1 s"
           description: API clients are delayed. Check the instance's CPU, its heap and the control database.
-          runbook_url: docs/performance.md
+          runbook_url: docs/reference/performance.md
 
   # Password guessing soon causes a lockout, so the first rule counts both. Adjust the thresholds as needed.
   - name: failover-access
@@ -169,34 +169,34 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: More than 50 sign-ins failed in 10 minutes
-          runbook_url: docs/security.md#alerts-on-denied-access
+          runbook_url: docs/reference/security.md#alerts-on-denied-access
       - alert: FailoverRightsAreProbed
         expr: sum(increase(failover_access_denied_total{kind="no_right"}[10m])) > 20
         labels: {severity: warning}
         annotations:
           summary: More than 20 requests lacked permission in 10 minutes
-          runbook_url: docs/security.md#alerts-on-denied-access
+          runbook_url: docs/reference/security.md#alerts-on-denied-access
       - alert: FailoverTokensAreTried
         expr: sum(increase(failover_access_denied_total{kind="invalid_token"}[10m])) > 100
         labels: {severity: warning}
         annotations:
           summary: More than 100 requests used an invalid token in 10 minutes
-          runbook_url: docs/security.md#alerts-on-denied-access
+          runbook_url: docs/reference/security.md#alerts-on-denied-access
       - alert: FailoverSessionWasStolen
         expr: sum(increase(failover_access_denied_total{kind="replayed_token"}[10m])) > 0
         labels: {severity: critical}
         annotations:
           summary: A token was replayed, so a session may have been stolen
-          runbook_url: docs/security.md#alerts-on-denied-access
+          runbook_url: docs/reference/security.md#alerts-on-denied-access
       - alert: FailoverIsAttackedFromAnotherSite
         expr: sum(increase(failover_access_denied_total{kind="cross_origin"}[10m])) > 10
         labels: {severity: warning}
         annotations:
           summary: More than 10 cross-origin requests were denied in 10 minutes
-          runbook_url: docs/security.md#alerts-on-denied-access
+          runbook_url: docs/reference/security.md#alerts-on-denied-access
       - alert: FailoverProviderLetsNobodyIn
         expr: sum(increase(failover_access_denied_total{kind="provider_refused"}[10m])) > 10
         labels: {severity: warning}
         annotations:
           summary: More than 10 sign-ins through the identity provider failed in 10 minutes
-          runbook_url: docs/security.md#alerts-on-denied-access
+          runbook_url: docs/reference/security.md#alerts-on-denied-access

@@ -62,7 +62,7 @@ spec:
       port: 443
       targetPort: https
       appProtocol: https
-    # HAProxy's agent checks (docs/load-balancers.md).
+    # HAProxy's agent checks (docs/operations/load-balancing.md).
     - name: agent
       port: 9480
       targetPort: agent

@@ -8,7 +8,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Any variable from docs/settings.md. FAILOVER_DB_HOST is required.
+# Any variable from docs/reference/configuration.md. FAILOVER_DB_HOST is required.
 settings: {}
 
 # An existing Secret with the keys FAILOVER_SECRET_KEY, FAILOVER_ADMIN_PASSWORD, FAILOVER_METRICS_PASSWORD,
@@ -19,7 +19,7 @@ secret: failover-dashboard
 # instance uses a self-signed certificate.
 tlsSecret: ""
 
-# An existing Secret whose files hold the passwords of monitored servers (docs/inventory.md).
+# An existing Secret whose files hold the passwords of monitored servers (docs/operations/clusters.md).
 nodePasswordsSecret: ""
 
 # An existing ConfigMap with CA certificates, mounted at /etc/failover/ca, for FAILOVER_DB_CA_FILE,
@@ -70,7 +70,7 @@ networkPolicy:
   egress: []
 
 # Creates a Service postgres-CLUSTER that routes to each cluster's primary. keySecret names an existing Secret whose
-# "key" is an API key that can view the clusters (docs/kubernetes.md). Empty disables these Services.
+# "key" is an API key that can view the clusters (docs/getting-started/installation.md). Empty disables these Services.
 primaries:
   keySecret: ""
   resources:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # rejoin.sh NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]: makes this host's PostgreSQL server a standby of the
 # given primary. APPLICATION_NAME is its name in synchronous_standby_names and defaults to NODE.
-# Run it on the database host, as postgres or root; see docs/rejoin.md. It uses pg_rewind if possible, and otherwise
+# Run it on the database host, as postgres or root; see docs/operations/rejoin.md. It uses pg_rewind if possible, and otherwise
 # takes a base backup next to the old data. Put settings in /etc/failover-rejoin.conf, as NAME='value':
 CLUSTER=                                # Debian: version/name, such as 15/main; required if there are several
 DATA=                                   # data directory, if it is not in the Debian or RHEL default location

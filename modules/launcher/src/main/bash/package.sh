@@ -49,8 +49,9 @@ settings_file() {
 # Passwords and keys can be read from files: FAILOVER_DB_PASSWORD_FILE=/run/secrets/database
 END
   # Replace links by their text. The columns are names, default and description.
-  sed -E 's/\[([^][]*)\]\([^)]*\)/\1/g; s/`//g' "$REPO/docs/settings.md" | awk -F ' *[|] *' '
-    /^## / { print "\n" $0 }
+  sed -E 's/\[([^][]*)\]\([^)]*\)/\1/g; s/`//g' "$REPO/docs/reference/configuration.md" | awk -F ' *[|] *' '
+    /^## Policy/ { settings_ended = 1 }
+    /^## / && !settings_ended { print "\n" $0 }
     /^[|] FAILOVER_/ {
       printf "\n# %s%s\n", $4, $3 == "" ? "" : ($4 == "" ? "" : "; ") "by default: " $3
       count = split($2, names, ", *")

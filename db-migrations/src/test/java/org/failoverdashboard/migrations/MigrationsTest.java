@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
  * A database that a release has made refuses every start once a script that it ran is another one,
  * or a new one has an earlier number (Flyway's documentation, "Validate" and "Out Of Order").
  *
- * <p>{@code migrations.sha256} has what was released; docs/upgrading.md says how a release adds its
- * own.
+ * <p>{@code migrations.sha256} has what was released; docs/development/testing.md says how a
+ * release adds its own.
  */
 class MigrationsTest {
   private static final Path MODULE =

@@ -99,7 +99,7 @@ class DocumentsTest {
 
   @Test
   void everyInventoryExampleParses() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/inventory.md"));
+    String page = Files.readString(ROOT.resolve("docs/operations/clusters.md"));
     int read = 0;
     for (MatchResult block : BLOCK.matcher(page).results().toList()) {
       String text = block.group(2);
@@ -117,7 +117,7 @@ class DocumentsTest {
 
   @Test
   void everySettingInAnExampleIsDocumented() throws IOException {
-    String known = Files.readString(ROOT.resolve("docs/settings.md"));
+    String known = Files.readString(ROOT.resolve("docs/reference/configuration.md"));
     List<String> unknown = new ArrayList<>();
     int settings = 0;
     for (Path page : pages()) {
@@ -143,7 +143,8 @@ class DocumentsTest {
 
   static List<Path> pages() throws IOException {
     try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-      return Stream.concat(Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve), docs)
+      return Stream.concat(
+              Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve), docs)
           .filter(page -> page.toString().endsWith(".md"))
           .toList();
     }

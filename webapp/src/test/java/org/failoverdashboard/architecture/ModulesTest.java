@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
-/** Enforces the module boundaries of docs/architecture.md. */
+/** Enforces the module boundaries of docs/development/architecture.md. */
 final class ModulesTest {
   private static final JavaClasses PRODUCT = ProductClasses.classes();
   private static final String ROOT = "org.failoverdashboard.";

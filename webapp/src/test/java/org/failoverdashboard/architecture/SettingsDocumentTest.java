@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every setting is listed in {@code docs/settings.md}. */
+/** Checks that every setting is listed in {@code docs/reference/configuration.md}. */
 class SettingsDocumentTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern READ =
@@ -26,7 +26,7 @@ class SettingsDocumentTest {
 
   @Test
   void everySettingIsDocumented() throws IOException {
-    String document = Files.readString(ROOT.resolve("docs/settings.md"));
+    String document = Files.readString(ROOT.resolve("docs/reference/configuration.md"));
     Set<String> missing = new TreeSet<>();
     for (Path file : sources()) {
       READ.matcher(Files.readString(file))

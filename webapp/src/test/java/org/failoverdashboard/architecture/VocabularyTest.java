@@ -29,7 +29,8 @@ class VocabularyTest {
           """);
 
   private static final Pattern VISIBLE_ATTRIBUTE =
-      Pattern.compile("(?:[lL]abel|title|placeholder|alt|(?:name=\"(?:label|hint|title)\"|<h:[^<>]*)\\s+value)=\"([^\"]*)\"");
+      Pattern.compile(
+          "(?:[lL]abel|title|placeholder|alt|(?:name=\"(?:label|hint|title)\"|<h:[^<>]*)\\s+value)=\"([^\"]*)\"");
 
   @Test
   void manualUsesStandardTerms() throws IOException {
@@ -50,8 +51,11 @@ class VocabularyTest {
 
   @Test
   void findsTermsInVisibleTextButNotInCode() {
-    assertThat(inMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```")).containsExactly("Nobody");
-    assertThat(inTemplate("<a class=\"home\" title=\"Rights\">#{person.name} #{x ? 'is away' : ''} told</a>"))
+    assertThat(inMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```"))
+        .containsExactly("Nobody");
+    assertThat(
+            inTemplate(
+                "<a class=\"home\" title=\"Rights\">#{person.name} #{x ? 'is away' : ''} told</a>"))
         .containsExactlyInAnyOrder("Rights", "away", "told");
   }
 
@@ -61,10 +65,23 @@ class VocabularyTest {
 
   private static List<String> inTemplate(String page) {
     // Of an expression, only string literals with several words count as text.
-    String markup = Pattern.compile("#\\{[^}]*}").matcher(page.replaceAll("(?s)<!--.*?-->|<code.*?</code>", " "))
-        .replaceAll(expression -> Pattern.compile("'[^']*'").matcher(expression.group()).results().map(MatchResult::group)
-            .filter(literal -> literal.contains(" ")).collect(Collectors.joining(" ")).replaceAll("[^\\w-]", " "));
-    String attributes = VISIBLE_ATTRIBUTE.matcher(markup).results().map(found -> found.group(1)).collect(Collectors.joining(" "));
+    String markup =
+        Pattern.compile("#\\{[^}]*}")
+            .matcher(page.replaceAll("(?s)<!--.*?-->|<code.*?</code>", " "))
+            .replaceAll(expression ->
+                Pattern.compile("'[^']*'")
+                    .matcher(expression.group())
+                    .results()
+                    .map(MatchResult::group)
+                    .filter(literal -> literal.contains(" "))
+                    .collect(Collectors.joining(" "))
+                    .replaceAll("[^\\w-]", " "));
+    String attributes =
+        VISIBLE_ATTRIBUTE
+            .matcher(markup)
+            .results()
+            .map(found -> found.group(1))
+            .collect(Collectors.joining(" "));
     return terms(markup.replaceAll("<[^>]*>", " ") + " " + attributes);
   }
 

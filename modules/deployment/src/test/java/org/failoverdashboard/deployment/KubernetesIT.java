@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the commands in {@code docs/kubernetes.md} and {@code failover services}, with the chart's
- * permissions, against a real Kubernetes API server.
+ * Tests the commands in {@code docs/getting-started/installation.md} and {@code failover services},
+ * with the chart's permissions, against a real Kubernetes API server.
  */
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -51,7 +51,7 @@ final class KubernetesIT {
       assumeTrue(
           Stream.of(System.getenv("PATH").split(":", -1))
               .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
-          "No Kubernetes is tried: there is no " + program + " here (docs/testing.md)");
+          "No Kubernetes is tried: there is no " + program + " here (docs/development/testing.md)");
     }
     Process started =
         new ProcessBuilder(
@@ -113,7 +113,9 @@ final class KubernetesIT {
 
   private static List<String> commands() throws IOException {
     return BLOCK
-        .matcher(Files.readString(REPOSITORY.resolve("docs/kubernetes.md")))
+        .matcher(
+            Files.readString(REPOSITORY.resolve("docs/getting-started/installation.md"))
+                .split("\n## Kubernetes\n", 2)[1])
         .results()
         .map(block -> block.group(1))
         .toList();

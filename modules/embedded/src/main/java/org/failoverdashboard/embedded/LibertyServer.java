@@ -495,7 +495,7 @@ public final class LibertyServer implements AutoCloseable {
     if (refused.equals(PROTECTED)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "%s is %d, which only root may open. Choose port 1024 or higher, or set AmbientCapabilities=CAP_NET_BIND_SERVICE for the service (docs/install.md)."
+          "%s is %d, which only root may open. Choose port 1024 or higher, or set AmbientCapabilities=CAP_NET_BIND_SERVICE for the service (docs/getting-started/installation.md)."
               .formatted(variable, port));
     }
     throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.taken(port, variable));

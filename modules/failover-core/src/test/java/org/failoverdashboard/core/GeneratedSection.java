@@ -9,7 +9,8 @@ public final class GeneratedSection {
   private GeneratedSection() {}
 
   /** Fails if the section is outdated, or rewrites it when run with {@code -Ddocs.write=true}. */
-  public static synchronized void assertCurrent(Path page, String name, String content) throws IOException {
+  public static synchronized void assertCurrent(Path page, String name, String content)
+      throws IOException {
     String text = Files.readString(page);
     String marker = "<!-- generated: " + name + " -->";
     int begin = text.indexOf(marker);
@@ -17,11 +18,13 @@ public final class GeneratedSection {
     if (begin < 0 || end < 0) {
       throw new AssertionError(page + " has no complete section " + marker);
     }
-    String expected = text.substring(0, begin) + marker + "\n\n" + content.strip() + "\n\n" + text.substring(end);
+    String expected =
+        text.substring(0, begin) + marker + "\n\n" + content.strip() + "\n\n" + text.substring(end);
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(page, expected);
     } else if (!text.equals(expected)) {
-      throw new AssertionError("The %s in %s are outdated. Run this test with -Ddocs.write=true.".formatted(name, page));
+      throw new AssertionError(
+          "The %s in %s are outdated. Run this test with -Ddocs.write=true.".formatted(name, page));
     }
   }
 }

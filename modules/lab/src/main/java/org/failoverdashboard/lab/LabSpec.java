@@ -33,8 +33,8 @@ public record LabSpec(
 
   /**
    * PostgreSQL's default is 16. A promotion writes and syncs a whole one, and where all servers of
-   * a lab share one disk that would tell more of the disk than of a failover (docs/benchmarks.md,
-   * Bare program).
+   * a lab share one disk that would tell more of the disk than of a failover
+   * (docs/reference/performance.md, Bare program).
    */
   public static final int WAL_SEGMENT_MEGABYTES = 1;
 

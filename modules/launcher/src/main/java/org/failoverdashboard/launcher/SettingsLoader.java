@@ -31,8 +31,8 @@ import org.xml.sax.SAXParseException;
 
 /**
  * Loads and validates the settings. In increasing precedence, the sources are {@code
- * failover.conf}, the environment and Liberty's Admin Center. {@code docs/settings.md} describes
- * each setting.
+ * failover.conf}, the environment and Liberty's Admin Center. {@code
+ * docs/reference/configuration.md} describes each setting.
  */
 final class SettingsLoader {
   /** Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read. */
@@ -262,7 +262,7 @@ final class SettingsLoader {
       String name = line.substring(0, Math.max(0, equals)).strip();
       if (!isAccepted(name)) {
         throw new LauncherException(
-            "%s, line %d: %s docs/settings.md lists all settings."
+            "%s, line %d: %s docs/reference/configuration.md lists all settings."
                 .formatted(
                     file,
                     i + 1,
@@ -297,7 +297,7 @@ final class SettingsLoader {
           String setting = name.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
           if (!isAccepted(setting)) {
             throw new LauncherException(
-                "%s: unknown setting %s.%s docs/settings.md lists all settings."
+                "%s: unknown setting %s.%s docs/reference/configuration.md lists all settings."
                     .formatted(file, name, suggestion(setting)));
           }
           settings.put(setting, variable.getAttribute("value"));

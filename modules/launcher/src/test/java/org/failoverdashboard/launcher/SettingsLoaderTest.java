@@ -278,8 +278,8 @@ final class SettingsLoaderTest {
   @Test
   void everySettingOfTheManualIsKnown() throws IOException {
     String manual =
-        Files.readString(Path.of("../../docs/settings.md"))
-            + Files.readString(Path.of("../../docs/sign-in.md"));
+        Files.readString(Path.of("../../docs/reference/configuration.md"))
+            + Files.readString(Path.of("../../docs/operations/authentication.md"));
     String all =
         Pattern.compile("`(FAILOVER_[A-Z_]+)`")
             .matcher(manual)

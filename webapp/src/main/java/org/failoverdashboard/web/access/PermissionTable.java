@@ -21,7 +21,7 @@ import org.failoverdashboard.web.access.AccessRule.RoleScope;
 /**
  * The permission table: the roles that may use each REST operation, page, form action and
  * WebSocket. Anything without a row is denied. Tests find missing rows and generate the table in
- * docs/access.md.
+ * docs/reference/security.md.
  */
 public final class PermissionTable {
   static final Set<Role> SEE = Set.of(VIEWER, OPERATOR, ADMIN, AUDITOR);

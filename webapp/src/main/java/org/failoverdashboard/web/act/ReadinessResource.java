@@ -105,7 +105,7 @@ public class ReadinessResource {
           "The verdict always reflects the current state. The checks use a new"
               + " connection to every server, about every 30 seconds or at once with"
               + " now=true. Each finding has the impact, the fix and the SQL to run. The"
-              + " checks are listed in docs/readiness.md.")
+              + " checks are listed in docs/reference/rules-and-checks.md.")
   @APIResponse(
       responseCode = "200",
       description = "The verdict and the findings, most severe first")

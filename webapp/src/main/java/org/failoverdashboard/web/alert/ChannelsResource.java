@@ -63,7 +63,7 @@ public class ChannelsResource {
           "Slack, Teams, Alertmanager and webhook channels need only an address."
               + " PagerDuty needs its routing key as the secret. Email needs a server, a"
               + " sender and recipients. Omitted fields keep their values, unless the address"
-              + " changes to another host. See docs/alerts.md.")
+              + " changes to another host. See docs/operations/monitoring.md.")
   @APIResponse(responseCode = "200", description = "The channel")
   @APIResponse(responseCode = "409", ref = "Problem")
   public NotificationChannel save(@PathParam("name") String name, @Nullable ChannelForm form) {

@@ -20,7 +20,7 @@ public enum SignInRefusal {
   TOO_MANY_GROUPS(
       "The identity provider did not send your groups because there are too many. Ask"
           + " %s to configure it to send only this application's groups or roles: see"
-          + " docs/sign-in.md."),
+          + " docs/operations/authentication.md."),
   NO_NAME(
       "The identity provider did not send a valid username. Ask %s to check"
           + " FAILOVER_OIDC_NAME_CLAIM."),

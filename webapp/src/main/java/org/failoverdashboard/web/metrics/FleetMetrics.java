@@ -78,7 +78,7 @@ public class FleetMetrics {
       registry.gauge(
           metadata(
               "failover_readiness_findings",
-              "Findings of this readiness check; see docs/readiness.md"),
+              "Findings of this readiness check; see docs/reference/rules-and-checks.md"),
           readying,
           it -> findings(it, check),
           new Tag("check", check));

@@ -51,7 +51,7 @@ final class ControlDatabaseSetup {
       LOG.log(
           Level.WARNING,
           "The event store is protected only by a trigger, because {0} owns it. Set"
-              + " FAILOVER_DB_OWNER_USER to a separate owner; see docs/history.md",
+              + " FAILOVER_DB_OWNER_USER to a separate owner; see docs/operations/incidents-and-audit.md",
           user);
     }
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 class FleetSizeMarker {
   private static final Logger LOG = System.getLogger(FleetSizeMarker.class.getName());
 
-  /** Without the second compiler so many take about half a core (docs/performance.md). */
+  /** Without the second compiler so many take about half a core (docs/reference/performance.md). */
   static final int MOST_SMALL = 50;
 
   private final Path file;

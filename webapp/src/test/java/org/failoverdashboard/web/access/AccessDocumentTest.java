@@ -1,7 +1,9 @@
 package org.failoverdashboard.web.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -11,8 +13,6 @@ import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.rest.PathAliases;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
 /** Checks the permission tables in the manual against the code. */
@@ -21,10 +21,16 @@ class AccessDocumentTest {
 
   @Test
   void theDocumentMatchesThePermissionTable() throws IOException {
-    String[] around = Files.readString(DOCUMENT).split("(?s)(?<=<!-- generated: permissions -->).*?(?=<!-- end generated -->)", 2);
-String expected = around[0] + "\n\n" + tables() + "\n" + around[1];
-if (Boolean.getBoolean("docs.write")) { Files.writeString(DOCUMENT, expected); }
-assertThat(Files.readString(DOCUMENT)).as("regenerate with -Ddocs.write=true").isEqualTo(expected);
+    String[] around =
+        Files.readString(DOCUMENT)
+            .split("(?s)(?<=<!-- generated: permissions -->).*?(?=<!-- end generated -->)", 2);
+    String expected = around[0] + "\n\n" + tables() + "\n" + around[1];
+    if (Boolean.getBoolean("docs.write")) {
+      Files.writeString(DOCUMENT, expected);
+    }
+    assertThat(Files.readString(DOCUMENT))
+        .as("regenerate with -Ddocs.write=true")
+        .isEqualTo(expected);
   }
 
   private static String tables() {
@@ -43,9 +49,7 @@ assertThat(Files.readString(DOCUMENT)).as("regenerate with -Ddocs.write=true").i
         };
     return Stream.concat(
             Stream.of(
-                "### " + title + "\n",
-                "| Operation | Roles | Per-cluster role |",
-                "|---|---|---|"),
+                "### " + title + "\n", "| Operation | Roles | Per-cluster role |", "|---|---|---|"),
             PermissionTable.all().stream()
                 .filter(row -> row.way() == entryPointType)
                 .map(AccessDocumentTest::row))
@@ -69,8 +73,13 @@ assertThat(Files.readString(DOCUMENT)).as("regenerate with -Ddocs.write=true").i
   }
 
   private static String row(AccessRule row) {
-    List<String> allowed = Arrays.stream(Role.values()).filter(row.may()::contains).map(role -> role.name().toLowerCase(Locale.ROOT)).toList();
-String roles = allowed.size() == Role.values().length ? "all" : String.join(", ", allowed);
-    return "| `%s` | %s | %s |".formatted(name(row), row.self() ? "own account" : roles, reach(row));
+    List<String> allowed =
+        Arrays.stream(Role.values())
+            .filter(row.may()::contains)
+            .map(role -> role.name().toLowerCase(Locale.ROOT))
+            .toList();
+    String roles = allowed.size() == Role.values().length ? "all" : String.join(", ", allowed);
+    return "| `%s` | %s | %s |"
+        .formatted(name(row), row.self() ? "own account" : roles, reach(row));
   }
 }

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Observers are upgraded one after the other, as {@code docs/upgrading.md} says. */
+/**
+ * Observers are upgraded one after the other, as {@code docs/operations/backup-and-upgrade.md}
+ * says.
+ */
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class UpgradeOneByOneIT {

@@ -42,7 +42,7 @@ import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 public final class CompanyDirectory implements AutoCloseable {
   public static final String PASSWORD = "directory secret 1";
 
-  /** The company of docs/sign-in.md, which has nobody yet. */
+  /** The company of docs/operations/authentication.md, which has nobody yet. */
   static final String DOCUMENTED = "dc=example,dc=com";
 
   private static final HostPort AWAY = new HostPort("localhost", 1);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A company of 5,000 people in 1,500 groups of a real OpenLDAP: people are in teams, teams in
  * departments, and departments in divisions, which alone have rights. The program is set up as
- * docs/sign-in.md shows it.
+ * docs/operations/authentication.md shows it.
  */
 @Tag("long")
 final class LargeDirectoryIT {

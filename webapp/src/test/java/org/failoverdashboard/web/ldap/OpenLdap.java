@@ -26,7 +26,7 @@ import org.failoverdashboard.embedded.ProcessUser;
 final class OpenLdap implements AutoCloseable {
   private static final String SLAPD = "/usr/sbin/slapd";
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Path DOCUMENT = Path.of("../docs/sign-in.md");
+  private static final Path DOCUMENT = Path.of("../docs/operations/authentication.md");
 
   private static final String CONFIGURATION =
       """
@@ -125,7 +125,9 @@ final class OpenLdap implements AutoCloseable {
     }
   }
 
-  /** What docs/sign-in.md shows for OpenLDAP, word for word, but for the address. */
+  /**
+   * What docs/operations/authentication.md shows for OpenLDAP, word for word, but for the address.
+   */
   Map<String, String> environment() throws IOException {
     Map<String, String> environment = shown("**OpenLDAP**");
     environment.put("FAILOVER_LDAP_URL", "ldaps://localhost:" + port);
@@ -133,7 +135,7 @@ final class OpenLdap implements AutoCloseable {
     return environment;
   }
 
-  /** The first settings that docs/sign-in.md shows after that. */
+  /** The first settings that docs/operations/authentication.md shows after that. */
   static Map<String, String> shown(String after) throws IOException {
     String document = Files.readString(DOCUMENT);
     return document
@@ -141,6 +143,8 @@ final class OpenLdap implements AutoCloseable {
         .split("```")[1]
         .lines()
         .filter(line -> !line.isBlank())
+        // These tests bypass the launcher, which resolves this alias.
+        .map(line -> line.replace("FAILOVER_LDAP_USERS", "FAILOVER_LDAP_PEOPLE"))
         .map(line -> line.split("=", 2))
         .collect(
             Collectors.toMap(

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody has the log sent on, as docs/logs.md says. */
+/** Somebody has the log sent on, as docs/operations/monitoring.md says. */
 @Tag("long")
 final class TelemetryIT {
   private static final String COLLECTOR = "http://collector:4318";
@@ -33,7 +33,7 @@ final class TelemetryIT {
 
   @Test
   void messagesAndErrorsComeByOtlp(@TempDir Path directory) throws IOException {
-    String document = Files.readString(Path.of("../docs/logs.md"));
+    String document = Files.readString(Path.of("../docs/operations/monitoring.md"));
     Path conf = Files.createDirectories(directory.resolve("conf"));
     Files.writeString(
         conf.resolve("server.xml"),

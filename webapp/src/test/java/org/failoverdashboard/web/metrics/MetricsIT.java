@@ -129,7 +129,7 @@ final class MetricsIT {
     system.anIncident();
     Set<String> named = new TreeSet<>();
     Pattern.compile("`(failover_[a-z_]+)")
-        .matcher(Files.readString(DOCS.resolve("metrics.md")))
+        .matcher(Files.readString(DOCS.resolve("reference/metrics-and-events.md")))
         .results()
         .map((MatchResult found) -> found.group(1))
         .forEach(named::add);

@@ -25,17 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Registers the program at a Keycloak that does not know it, as somebody does who has
- * docs/sign-in.md and nothing else: each thing that is clicked on is named there.
+ * docs/operations/authentication.md and nothing else: each thing that is clicked on is named there.
  */
 @Tag("long")
 final class KeycloakConsoleIT {
-  private static final Path DOCUMENT = Path.of("../docs/sign-in.md");
+  private static final Path DOCUMENT = Path.of("../docs/operations/authentication.md");
   private static final String CLIENT = "failover-dashboard";
 
   private final int port = PortAllocator.shared().next();
   private final URI program = URI.create("http://127.0.0.1:" + port);
 
-  private final String steps = section("**Keycloak**", "Then tell the program:");
+  private final String steps = section("**Keycloak**", "Then configure Failover Dashboard:");
 
   @TempDir private Path directory;
   private Chromium chromium;
@@ -106,7 +106,7 @@ final class KeycloakConsoleIT {
 
   private Map<String, String> environment(Keycloak keycloak, String secret) throws IOException {
     Map<String, String> environment = new HashMap<>();
-    section("Then tell the program:", "The others are")
+    section("Then configure Failover Dashboard:", "### Other providers")
         .lines()
         .filter(line -> line.startsWith("FAILOVER_"))
         .map(line -> line.split("=", 2))
@@ -129,7 +129,7 @@ final class KeycloakConsoleIT {
     assertThat(page.request().get(program + "/api/v1/me").text()).contains("\"operator\"");
   }
 
-  /** The address in the table of docs/sign-in.md, of this program. */
+  /** The address in the table of docs/operations/authentication.md, of this program. */
   private String address(String what) {
     String row =
         read().lines().filter(line -> line.startsWith("| " + what)).findFirst().orElseThrow();

@@ -170,8 +170,8 @@ final class OidcCodeExchangeTest {
   }
 
   /**
-   * Whoever sets what docs/sign-in.md says of a provider. It tells in the ID token and by UserInfo
-   * what its manual says, each claim to whoever asks for the scope before it.
+   * Whoever sets what docs/operations/authentication.md says of a provider. It tells in the ID
+   * token and by UserInfo what its manual says, each claim to whoever asks for the scope before it.
    */
   @ParameterizedTest
   @CsvSource(
@@ -232,8 +232,8 @@ final class OidcCodeExchangeTest {
    */
   private static Map<String, String> shown(String from, BinaryOperator<String> choice)
       throws IOException {
-    String page = Files.readString(Path.of("../docs/sign-in.md"));
-    String part = page.substring(page.indexOf(from) + 1).split("\n(- \\*\\*|#|The others)", 2)[0];
+    String page = Files.readString(Path.of("../docs/operations/authentication.md"));
+    String part = page.substring(page.indexOf(from) + 1).split("\n(- \\*\\*|#)", 2)[0];
     return Pattern.compile("(FAILOVER_\\w+)=([^`\n]+)")
         .matcher(part)
         .results()

@@ -145,7 +145,7 @@ final class AlertsPageIT {
       dashboardBrowser.fill("kind", "no-such-kind");
       dashboardBrowser.field("preview").press("Enter");
       assertThat(dashboardBrowser.find("main"))
-          .containsText("must be an alert kind from docs/alerts.md");
+          .containsText("must be an alert kind from docs/operations/monitoring.md");
 
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.press("delete");

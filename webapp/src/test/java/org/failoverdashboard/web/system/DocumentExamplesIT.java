@@ -104,7 +104,7 @@ final class DocumentExamplesIT {
   @Test
   void everyInventoryExampleIsAccepted() throws Exception {
     system.program().awaitHealthy();
-    String page = Files.readString(ROOT.resolve("docs/inventory.md"));
+    String page = Files.readString(ROOT.resolve("docs/operations/clusters.md"));
     List<String> taken = new ArrayList<>();
     for (MatchResult block : BLOCK.matcher(page).results().toList()) {
       String text = block.group(2);
@@ -281,7 +281,7 @@ final class DocumentExamplesIT {
     try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(Stream.of(ROOT.resolve("README.md")), docs.sorted())
           .filter(page -> page.toString().endsWith(".md"))
-.filter(page -> !page.startsWith(ROOT.resolve("docs/development/adr")))
+          .filter(page -> !page.startsWith(ROOT.resolve("docs/development/adr")))
           .toList();
     }
   }

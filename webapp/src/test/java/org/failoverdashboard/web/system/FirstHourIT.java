@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the quickstart and the rejoin page as a new user would. {@code ./failover test --long} builds
- * all that is run here before; other tests of this module may run before the launcher is there.
+ * Follows the quickstart and the rejoin page as a new user would. {@code ./failover test --long}
+ * builds all that is run here before; other tests of this module may run before the launcher is
+ * there.
  */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -41,15 +42,19 @@ final class FirstHourIT {
   }
 
   private void follow(DebianHosts hosts) throws IOException {
-    String page = section(Files.readString(ROOT.resolve("docs/getting-started/quickstart.md")), "Monitor your own cluster");
-    String rejoin = Files.readString(ROOT.resolve("docs/rejoin.md"));
+    String page =
+        section(
+            Files.readString(ROOT.resolve("docs/getting-started/quickstart.md")),
+            "Monitor your own cluster");
+    String rejoin = Files.readString(ROOT.resolve("docs/operations/rejoin.md"));
     prepareRejoin(hosts, rejoin);
 
     hosts.start(type(shown(page, "./failover start")), shown(rejoin, "FAILOVER_REJOIN_COMMAND="));
     type(shown(page, "read -rs PGPASSWORD"));
     String add = shown(page, "./failover add 10.1.0.4 --region");
     String needs = hosts.failover(type(add), PASSWORD).text();
-    String sql = between(needs, "on the primary, as a superuser:", "Run this in a shell on every server");
+    String sql =
+        between(needs, "on the primary, as a superuser:", "Run this in a shell on every server");
     hosts.psql(1, type(sql.stripIndent().strip()) + "\n" + PASSWORD + "\n" + PASSWORD);
     for (int host = 1; host <= 3; host++) {
       hosts.shell(host, type(shown(needs, "echo 'hostssl")));
@@ -86,14 +91,15 @@ final class FirstHourIT {
         "billing could be failed over now.");
   }
 
-  /** What docs/rejoin.md says to do on the database hosts. */
+  /** What docs/operations/rejoin.md says to do on the database hosts. */
   private void prepareRejoin(DebianHosts hosts, String page) throws IOException {
     String install = shown(page, "install -m 755").replaceFirst(" *#.*", "");
     hosts.psql(1, between(page, "```sql\n", "```").replace("…", PASSWORD));
     String lines = between(page, "and reload:\n\n```\n", "```");
     String passwords = between(page, "(mode 600):\n\n```\n", "```").replace("…", PASSWORD);
     for (int host = 1; host <= 3; host++) {
-      hosts.asRoot(host, "cd %s && %s".formatted(ROOT.resolve("modules/failover/src/main/bash"), install));
+      hosts.asRoot(
+          host, "cd %s && %s".formatted(ROOT.resolve("modules/failover/src/main/bash"), install));
       hosts.shell(
           host,
           """

@@ -128,7 +128,7 @@ final class HaproxyIT {
 
   @Test
   void whatThePageOnObserversShowsIsUnderstood() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "observers.md"));
+    String page = Files.readString(Path.of("..", "docs", "operations/load-balancing.md"));
     String shown = block(page, "frontend dashboard");
     assertThat(shown.lines().filter(line -> line.strip().startsWith("server ")))
         .as("3.3 expects the name that browsers ask for without it")
@@ -165,12 +165,12 @@ final class HaproxyIT {
   }
 
   /**
-   * Word for word what README.md shows, with the names, addresses and ports of this machine.
+   * Word for word what the quickstart shows, with the names, addresses and ports of this machine.
    * Packages have defaults for web servers, which would refuse what databases say, and cut whoever
    * is idle.
    */
   private String configuration() throws IOException {
-    String readme = Files.readString(Path.of("..", "README.md"));
+    String readme = Files.readString(Path.of("../docs/getting-started/quickstart.md"));
     List<String> lines = block(readme, "listen billing").lines().toList();
     assertThat(lines)
         .filteredOn(line -> line.strip().startsWith("server "))

@@ -159,7 +159,7 @@ final class HaproxyRestartIT {
         print while <$to>;
         """);
     assertThat(socat.toFile().setExecutable(true)).isTrue();
-    String line = block("load-balancers.md", "* * * * * root ").strip();
+    String line = block("operations/load-balancing.md", "* * * * * root ").strip();
     Process saved = shell(here(line.substring("* * * * * root ".length()))).start();
     String said = new String(saved.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(saved.waitFor()).as(said).isZero();
@@ -168,7 +168,7 @@ final class HaproxyRestartIT {
 
   private Path configuration(int agentPort) throws IOException {
     String section =
-        block("../README.md", "listen billing")
+        block("getting-started/quickstart.md", "listen billing")
             .replace("bind :5432", "bind 127.0.0.1:" + port)
             .replace("10.0.0.9", "127.0.0.1")
             .replace("9480", Integer.toString(agentPort));
@@ -182,7 +182,8 @@ final class HaproxyRestartIT {
     Path configuration = directory.resolve("haproxy.cfg");
     Files.writeString(
         configuration,
-        here(block("load-balancers.md", "global\n")).replace("defaults\n", "defaults" + usual)
+        here(block("operations/load-balancing.md", "global\n"))
+                .replace("defaults\n", "defaults" + usual)
             + section
             + "\n");
     return configuration;

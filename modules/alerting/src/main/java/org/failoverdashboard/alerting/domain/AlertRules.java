@@ -36,8 +36,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines all alert rules. They are evaluated once per second, and docs/alerts.md is generated from
- * them.
+ * Defines all alert rules. They are evaluated once per second, and docs/operations/monitoring.md is
+ * generated from them.
  */
 public final class AlertRules {
   /** One notification covers all failures in the region. */

@@ -91,7 +91,8 @@ public final class AlertScopeValidator {
         .findFirst()
         .orElseThrow(() ->
             new InvalidInputException(
-                "kind", "must be an alert kind from docs/alerts.md, such as primary-lost"));
+                "kind",
+                "must be an alert kind from docs/operations/monitoring.md, such as primary-lost"));
   }
 
   /**
@@ -113,7 +114,11 @@ public final class AlertScopeValidator {
             names(at + "clusters", scope.clusters()),
             names(at + "regions", scope.regions()),
             names(at + "tags", scope.tags()),
-            unknown(at + "kinds", scope.kinds(), kinds, "is not an alert kind; see docs/alerts.md"),
+            unknown(
+                at + "kinds",
+                scope.kinds(),
+                kinds,
+                "is not an alert kind; see docs/operations/monitoring.md"),
             unknown(
                 at + "severities",
                 scope.severities(),

@@ -1,13 +1,13 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
 /** Checks the alert reference in the manual against the code. */
@@ -16,10 +16,16 @@ class AlertDocumentTest {
 
   @Test
   void documentMatchesAlertTable() throws IOException {
-    String[] around = Files.readString(DOCUMENT).split("(?s)(?<=<!-- generated: alerts -->).*?(?=<!-- end generated -->)", 2);
-String expected = around[0] + "\n\n" + kinds() + "\n" + around[1];
-if (Boolean.getBoolean("docs.write")) { Files.writeString(DOCUMENT, expected); }
-assertThat(Files.readString(DOCUMENT)).as("regenerate with -Ddocs.write=true").isEqualTo(expected);
+    String[] around =
+        Files.readString(DOCUMENT)
+            .split("(?s)(?<=<!-- generated: alerts -->).*?(?=<!-- end generated -->)", 2);
+    String expected = around[0] + "\n\n" + kinds() + "\n" + around[1];
+    if (Boolean.getBoolean("docs.write")) {
+      Files.writeString(DOCUMENT, expected);
+    }
+    assertThat(Files.readString(DOCUMENT))
+        .as("regenerate with -Ddocs.write=true")
+        .isEqualTo(expected);
   }
 
   private static String kinds() {

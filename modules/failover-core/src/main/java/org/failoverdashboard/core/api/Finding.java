@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A problem found by a readiness check, with its impact and fix.
  *
- * @param check the check's id in docs/readiness.md
+ * @param check the check's id in docs/reference/rules-and-checks.md
  * @param node the affected server, where the statement must run; null for the whole cluster
  * @param consequence the impact, as a sentence
  * @param remedy what to do, as a sentence

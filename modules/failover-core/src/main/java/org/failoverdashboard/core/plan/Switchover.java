@@ -28,7 +28,7 @@ public final class Switchover {
   private static final Duration QUIESCE = Duration.ofSeconds(3);
   private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-  /** Longer than a fetch from the WAL archive may take (docs/inventory.md). */
+  /** Longer than a fetch from the WAL archive may take (docs/concepts/failover.md). */
   private static final Duration HELD_UP = Duration.ofSeconds(3);
 
   /**

@@ -77,7 +77,7 @@ final class OwnershipChecks {
               "A switchover cannot be requested here because the Patroni REST API"
                   + " address is not configured.",
               "Set this for {name} in the inventory: patroni: https://{host}:8008. Keep"
-                  + " {host} as a literal placeholder. See docs/patroni.md.",
+                  + " {host} as a literal placeholder. See docs/operations/clusters.md.",
               null),
           new ReadinessCheck(
               "patroni-silent",

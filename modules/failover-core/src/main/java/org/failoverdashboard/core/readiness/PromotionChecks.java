@@ -150,7 +150,7 @@ final class PromotionChecks {
                       .filter(reason -> !facts.lost().rule().equals(LOSS))
                       .map(reason -> Hit.everywhere(reason, facts.lost().rule())),
               "Automatic failover would be refused: {name}.",
-              "See rule {value} in docs/rules.md.",
+              "See rule {value} in docs/reference/rules-and-checks.md.",
               null),
           new ReadinessCheck(
               "automatic-failover-off",

@@ -38,7 +38,7 @@ final class ProtectionChecks {
               "If region {name} fails, no automatic failover can start, because the"
                   + " control database is there too.",
               "Move the control database to a region without a primary, or give it two"
-                  + " synchronous standbys elsewhere; see docs/foundations.md. Until then,"
+                  + " synchronous standbys elsewhere; see docs/concepts/high-availability.md. Until then,"
                   + " promote a standby manually if the region fails. Clients are routed to"
                   + " it.",
               null),

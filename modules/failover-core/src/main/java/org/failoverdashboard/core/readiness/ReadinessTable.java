@@ -12,8 +12,9 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 
 /**
- * Runs all readiness checks for a cluster. docs/readiness.md is generated from them. A check that
- * blocks a standby must come before {@code nobody-left}, which counts such findings.
+ * Runs all readiness checks for a cluster. docs/reference/rules-and-checks.md is generated from
+ * them. A check that blocks a standby must come before {@code nobody-left}, which counts such
+ * findings.
  */
 public final class ReadinessTable {
   private static final Set<String> WHY_WATCHED =

@@ -151,7 +151,7 @@ final class RejoinChecks {
                       ? Stream.empty()
                       : Stream.of(Hit.everywhere("", "")),
               "A former primary must be rejoined as a standby manually.",
-              "Set FAILOVER_REJOIN_COMMAND, see docs/rejoin.md.",
+              "Set FAILOVER_REJOIN_COMMAND, see docs/operations/rejoin.md.",
               null),
           new ReadinessCheck(
               "rejoins-uncounted",
@@ -162,7 +162,7 @@ final class RejoinChecks {
               "After a failover, {node} would rejoin under its node name and not count"
                   + " as synchronous: commits wait for {name}.",
               "Add the application_name placeholder to FAILOVER_REJOIN_COMMAND and use"
-                  + " it in the script. See docs/rejoin.md.",
+                  + " it in the script. See docs/operations/rejoin.md.",
               null));
 
   private RejoinChecks() {}

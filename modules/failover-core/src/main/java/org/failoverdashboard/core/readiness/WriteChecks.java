@@ -17,7 +17,7 @@ final class WriteChecks {
               facts -> facts.primary().stream().flatMap(SynchronousCommitFindings::commitsWait),
               "Writes on {node} are blocked: commits wait for {name}.",
               "Restore a synchronous standby, or let the primary commit without one for"
-                  + " now (commit-alone, docs/operating.md).",
+                  + " now (commit-alone, docs/operations/switchover-and-failover.md).",
               null),
           new ReadinessCheck(
               "commits-would-wait",
@@ -29,7 +29,7 @@ final class WriteChecks {
                   + " rejoins: commits wait for {value}.",
               "Add a standby and list it in synchronous_standby_names on every node, or"
                   + " be prepared to let the new primary commit without one (commit-alone,"
-                  + " docs/operating.md).",
+                  + " docs/operations/switchover-and-failover.md).",
               null),
           // PostgreSQL's xlogarchive.c: RestoreArchivedFile, ExecuteRecoveryCommand.
           new ReadinessCheck(

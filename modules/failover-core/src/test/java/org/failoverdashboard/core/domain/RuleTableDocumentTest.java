@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.domain;
 
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,7 +13,10 @@ class RuleTableDocumentTest {
 
   @Test
   void documentMatchesRuleTable() throws IOException {
-    GeneratedSection.assertCurrent(DOCUMENT, "rules", "| Rule | Condition | Action | Reason |\n|---|---|---|---|\n" + rows());GeneratedSection.assertCurrent(DOCUMENT, "guards", "| Guard | What to do |\n|---|---|\n" + guards());
+    GeneratedSection.assertCurrent(
+        DOCUMENT, "rules", "| Rule | Condition | Action | Reason |\n|---|---|---|---|\n" + rows());
+    GeneratedSection.assertCurrent(
+        DOCUMENT, "guards", "| Guard | What to do |\n|---|---|\n" + guards());
   }
 
   private static String rows() {
@@ -30,5 +32,4 @@ class RuleTableDocumentTest {
         .map(guard -> "| `%s` | %s |".formatted(guard.id(), guard.override()))
         .collect(Collectors.joining("\n"));
   }
-
 }

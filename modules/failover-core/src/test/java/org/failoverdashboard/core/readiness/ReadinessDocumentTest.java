@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.readiness;
 
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -14,9 +13,9 @@ class ReadinessDocumentTest {
   @Test
   void documentMatchesCheckTable() throws IOException {
     GeneratedSection.assertCurrent(DOCUMENT, "checks", table());
-}
+  }
 
-private static String table() {
+  private static String table() {
     return """
     | Check | Effect | Condition | What to do | Statement |
     |---|---|---|---|---|
@@ -35,7 +34,6 @@ private static String table() {
             check.id(),
             check.severity().words(),
             check.when(),
-            
             check.remedy().replace("|", "\\|"),
             statement == null ? "" : "`" + statement.replace('\n', ' ') + "`");
   }

@@ -69,7 +69,7 @@ public final class KubernetesServiceController {
     }
     if (host.isEmpty()) {
       throw new LauncherException(
-          "./failover services must run in a Kubernetes pod. See docs/kubernetes.md.");
+          "./failover services must run in a Kubernetes pod. See docs/getting-started/installation.md.");
     }
     String port = commandContext.variables().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
     URI kubernetes =

@@ -90,7 +90,7 @@ class AddCommandOutputTest {
 
     String lines = AddCommandOutput.haproxy(json("{'name':'billing','nodes':[" + nodes + "]}"));
 
-    assertThat(Files.readString(Path.of("../../README.md")))
+    assertThat(Files.readString(Path.of("../../docs/getting-started/quickstart.md")))
         .contains(lines.substring(lines.indexOf("  server")).indent(3));
   }
 

@@ -181,7 +181,7 @@ class PatroniIT {
     }
   }
 
-  /** By hand, as docs/patroni.md has it. */
+  /** By hand, as docs/operations/clusters.md has it. */
   @Test
   void aStandbyClusterIsPublishedOnceItTakesThePlaceOfALostOne()
       throws IOException, InterruptedException, SQLException {

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Some of the clusters that {@code ./failover bench servers} makes (docs/fault-tests.md). */
+/**
+ * Some of the clusters that {@code ./failover bench servers} makes (docs/development/testing.md).
+ */
 @Tag("slow")
 class RandomClustersIT {
   private static final int VERSION = 18;

@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 public final class FailoverQueue {
   public static final int MAX_CONCURRENT = 8;
 
-  /** Twice what an undisturbed failover takes (docs/benchmarks.md, Results). */
+  /** Twice what an undisturbed failover takes (docs/reference/performance.md). */
   public static final Duration SLOT_TIMEOUT = Duration.ofMillis(250);
 
   /** How long a slot is reserved for a more important cluster that has just failed. */

@@ -374,7 +374,7 @@ public final class RejoinCoordinator {
               + (stranded.applicationName().equals(node.name())
                   ? ""
                   : " with application_name=" + stranded.applicationName())
-              + ", using rejoin.sh (docs/rejoin.md), pg_rewind or a new base backup"
+              + ", using rejoin.sh (docs/operations/rejoin.md), pg_rewind or a new base backup"
               + (stranded.why().isEmpty() ? ": " : stranded.why() + "; ")
               + (stranded.onlyCopy()
                   ? "it accepted writes as a second primary, so save any rows that exist"

@@ -52,7 +52,10 @@ public final class RegionMoveExecutor {
   /** Each switchover interrupts writes, and clusters may share hosts. */
   private static final int MOST_AT_ONCE = 8;
 
-  /** Between near regions an undisturbed switchover has ended before (docs/benchmarks.md). */
+  /**
+   * Between near regions an undisturbed switchover has ended before
+   * (docs/reference/performance.md).
+   */
   private static final Duration QUICK = Duration.ofMillis(200);
 
   /** How long a rejoin delays other clusters on the same hosts. */

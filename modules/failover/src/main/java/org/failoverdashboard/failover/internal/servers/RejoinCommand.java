@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Runs the configured command that rejoins a former primary as a standby. The template is split at
- * whitespace and run without a shell; docs/rejoin.md lists its placeholders.
+ * whitespace and run without a shell; docs/operations/rejoin.md lists its placeholders.
  *
  * <p>Invariant: the command ends when its process exits, even if a child such as the server keeps
  * its output open.

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The script of docs/rejoin.md on Debian's servers; rejoin-trial.sh says what happens to them. */
+/**
+ * The script of docs/operations/rejoin.md on Debian's servers; rejoin-trial.sh says what happens to
+ * them.
+ */
 @Timeout(180)
 @Tag("slow")
 class RejoinScriptIT {

@@ -159,7 +159,7 @@ class RedisLiveStoreIT {
   void documentedAclIsSufficient(@TempDir Path directory) throws Exception {
     String command = "ACL SETUSER ";
     String user =
-        Files.readString(Path.of("../../docs/security.md"))
+        Files.readString(Path.of("../../docs/reference/security.md"))
             .lines()
             .map(String::strip)
             .filter(line -> line.startsWith(command))

@@ -37,7 +37,7 @@ final class RedisProcesses implements AutoCloseable {
   enum Names {
     /** The Redis default. */
     ADDRESSES("127.0.0.1"),
-    /** With the settings that docs/security.md names. */
+    /** With the settings that docs/reference/security.md names. */
     HOSTS("localhost");
 
     private final String here;

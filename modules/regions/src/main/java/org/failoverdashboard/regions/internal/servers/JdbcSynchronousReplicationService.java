@@ -285,7 +285,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
           "",
           node
               + " is fenced, so its synchronous_standby_names cannot be restored. Rejoin"
-              + " it as a standby (docs/rejoin.md), then try again.");
+              + " it as a standby (docs/operations/rejoin.md), then try again.");
     }
   }
 
