@@ -34,6 +34,8 @@ GRANT failover_watch TO failover_act;
 GRANT pg_signal_backend TO failover_act;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO failover_act;
 GRANT EXECUTE ON FUNCTION pg_reload_conf() TO failover_act;
+-- Used when a standby cannot be detached.
+GRANT EXECUTE ON FUNCTION pg_wal_replay_pause(), pg_wal_replay_resume() TO failover_act;
 GRANT ALTER SYSTEM ON PARAMETER
   primary_conninfo, primary_slot_name, synchronous_standby_names, synchronous_commit,
   default_transaction_read_only, wal_receiver_timeout

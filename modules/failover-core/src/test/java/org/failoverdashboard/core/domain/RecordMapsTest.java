@@ -20,21 +20,21 @@ class RecordMapsTest {
   public record Promise(DataLoss loss) {}
 
   @Test
-  void aFigureThatItDidNotKnowIsZero() {
+  void missingPrimitivesAreReadAsZero() {
     assertThat(RecordMaps.read(Map.of(), Figures.class)).isEqualTo(new Figures(false, 0, 0, 0));
   }
 
   @Test
-  void whatARecordRefusesIsRefusedInItsWords() {
+  void constructorErrorIsIncludedInTheMessage() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RecordMaps.read(Map.of("count", -1), Figures.class))
         .withMessageContaining("a count is not negative");
   }
 
   @Test
-  void aKindOfRecordThatIsNotKnownHereIsRefusedByItsName() {
+  void unknownSealedMemberIsRejectedByName() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RecordMaps.read(Map.of("loss", Map.of("is", "Total")), Promise.class))
-        .withMessage("no Loss: Total");
+        .withMessage("Unknown DataLoss: Total");
   }
 }
