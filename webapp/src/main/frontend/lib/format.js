@@ -141,3 +141,6 @@ function short(value, whole = false) {
 
 /** Appends a period unless the text already ends a sentence. */
 export const ended = (reason) => (/[.!?]$/.test(reason) ? reason : `${reason}.`);
+
+/** Capitalizes a message, unless it starts with one of the given names. */
+export const capitalized = (text, names) => (names.includes(text.split(/[\s:,']/, 1)[0]) ? text : text.charAt(0).toUpperCase() + text.slice(1));

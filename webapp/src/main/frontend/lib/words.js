@@ -59,7 +59,8 @@ const PHASE = {
   STREAMING_AGAIN: "Streaming again",
   REJOINED: "Rejoined",
   RECOVERED: "Recovered",
-  BLOCKED: "Blocked",
+  // For a delay or for an operator; the incident's badge says which.
+  BLOCKED: "Waiting",
   CLOSED: "Closed",
 };
 

@@ -37,7 +37,7 @@ export function acts(incident, { clusters }, now) {
   const alone = actsIn(incident, now) !== null;
   if (!cluster || !running(incident) || !(alone || waits(incident, now)) || !mayAct(cluster.name)) return [];
   const { does, word, node } = firstDeed(cluster);
-  return [deed(cluster, does, alone ? "Act now …" : word, "act", node)];
+  return [deed(cluster, does, alone && does === "failover" ? "Fail over now …" : word, "act", node)];
 }
 
 /** Renders links to a cluster's actions for use on other pages. */

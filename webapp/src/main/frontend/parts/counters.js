@@ -13,7 +13,7 @@ export function counters(state) {
   const last = state.incidents.find(({ rto_ms: rto }) => rto !== null);
   const paused = state.clusters.filter((cluster) => cluster.paused).length;
   return [
-    paused > 0 && counter("Clusters paused", number(paused), "no automatic failover", "warning"),
+    paused > 0 && counter("Clusters paused", number(paused), "no failover", "warning"),
     counter("Clusters healthy", number(healthy), `of ${number(state.clusters.length)}`, healthy < state.clusters.length && "warning"),
     counter("Nodes serving", number(of(["primary", "good"]).length), `of ${number(nodes.length)}`),
     unwell("Nodes with warnings", of(["warning", "stale", "unknown"]), "warning"),

@@ -1,6 +1,7 @@
 // Operation dialogs: preview, blockers, overrides, reason and progress.
 
 import { h, on, place, show } from "../lib/dom.js";
+import { capitalized } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { Placing } from "../lib/placing.js";
@@ -257,7 +258,8 @@ export class Order {
   /** Renders a blocker with its remedies and, if allowed, an override checkbox that states the risk. */
   #obstacle(obstacle) {
     const { lift, reason, risk } = obstacle;
-    const why = h("p", null, reason[0].toUpperCase(), reason.slice(1), ".");
+    const names = this.#cluster()?.nodes.map(({ name }) => name) ?? [];
+    const why = h("p", null, capitalized(reason, names), ".");
     if (!lift) return [why, ...remedies(obstacle, this.#cluster())];
     const at = [...this.#lifted.keys()].indexOf(lift);
     return [

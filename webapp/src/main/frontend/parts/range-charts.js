@@ -33,7 +33,7 @@ const CHARTS = [
 
 const MARKS = {
   FAILOVER: ["Failover", "failed"], SWITCHOVER: ["Switchover", "primary"], TROUBLE: ["Problem", "warning"],
-  PAUSE: ["Automatic actions", "idle"], MAINTENANCE: ["Maintenance", "idle"], RESTART: ["Restart", "warning"],
+  PAUSE: ["Automatic actions", "idle"], MAINTENANCE: ["Maintenance", "idle"], RESTART: ["Downtime", "warning"],
 };
 
 const KEYS = { ArrowLeft: "earlier", ArrowRight: "later", "+": "closer", "=": "closer", "-": "wider" };

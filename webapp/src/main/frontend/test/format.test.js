@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { ago, bytes, calendar, duration, ended, millis, moment, ROUND_MS, stamp, utc } from "../lib/format.js";
+import { ago, bytes, calendar, capitalized, duration, ended, millis, moment, ROUND_MS, stamp, utc } from "../lib/format.js";
+
+test("a leading node name is not capitalized", () => {
+  const texts = ["n is down", "n's disk is full", "no standby is streaming"];
+  assert.deepEqual(texts.map((text) => capitalized(text, ["n"])), ["n is down", "n's disk is full", "No standby is streaming"]);
+});
 
 test("bytes in PostgreSQL's units", () => {
   assert.deepEqual([0, 512, 16_800, 3_250_586, null].map(bytes), ["0 B", "512 B", "16.4 kB", "3.1 MB", "–"]);

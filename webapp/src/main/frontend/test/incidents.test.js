@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { begunSince, headline, remembered, rpo, urgentFirst, waits } from "../lib/incidents.js";
 import { after, empty } from "../lib/state.js";
-import { incidentLook } from "../lib/words.js";
+import { incidentLook, phaseWord } from "../lib/words.js";
 
 const incident = (id, state = "RESOLVED") => ({ id, state, phases: [], ended_at: ["RUNNING", "BLOCKED"].includes(state) ? null : "2026-11-24T12:00:00Z" });
 const ids = (incidents) => incidents.map(({ id }) => id).join(" ");
@@ -44,6 +44,7 @@ test("possible data loss is not shown as zero", () => {
 test("a temporary block shows a countdown", () => {
   const blocked = { state: "BLOCKED", kind: "FAILOVER", acts_at: "2026-11-24T12:00:31Z" };
   assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:00Z")).word, "Automatic failover in 31 s");
+  assert.equal(phaseWord(blocked.state), "Waiting");
   assert.equal(waits(blocked, Date.parse("2026-11-24T12:00:00Z")), false);
   assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:32Z")).word, "Failover starting");
   assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:37Z")).word, "Action required");

@@ -34,7 +34,9 @@ public class DisplayFormat {
           "Primary down",
           "RUNNING",
           "Active",
-          "ORDERED",
+          "BLOCKED",
+"Waiting",
+"ORDERED",
           "Requested",
           "QUIESCED",
           "Writes stopped",
@@ -119,6 +121,15 @@ public class DisplayFormat {
       return NONE;
     }
     return UnitFormat.time(Duration.between(from, to));
+  }
+
+  /** Returns the label of a stored actor kind. */
+  public String actorKind(String kind) {
+    return switch (kind) {
+      case "observer" -> "instance";
+      case "person" -> "user";
+      default -> kind;
+    };
   }
 
   public String list(List<String> names) {

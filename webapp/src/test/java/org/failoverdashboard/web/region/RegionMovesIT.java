@@ -75,7 +75,7 @@ final class RegionMovesIT {
 
       Answer again = order("evacuate", "new racks");
       assertThat(again.status()).isEqualTo(409);
-      assertThat(again.body().path("detail").asText()).contains("closed already");
+      assertThat(again.body().path("detail").asText()).contains("already closed");
 
       JsonNode home = ended(order("return", "the racks are there"), Set.of());
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.domain;
 
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,12 @@ public final class WriteStallDetector {
                   default -> Kind.PRIMARY_REJECTING;
                 },
                 "%s serves established sessions, but new connections fail: %s"
-                    .formatted(primary.node().name(), failure.detail())));
+                    .formatted(primary.node().name(), cause(failure.kind(), failure.detail()))));
+  }
+
+  /** The detail is either the server's message or the kind's description, which has no subject. */
+  private static String cause(FailureKind kind, String detail) {
+    return detail.startsWith(kind.description()) ? "the server " + detail : detail;
   }
 
   /** See {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime}. */

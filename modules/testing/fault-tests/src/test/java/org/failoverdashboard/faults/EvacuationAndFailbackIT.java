@@ -45,7 +45,7 @@ class EvacuationAndFailbackIT {
       assertThat(lab.primary()).isNotEqualTo(home);
       assertThatThrownBy(() -> order(moving, Kind.EVACUATE, home))
           .isInstanceOf(InventoryConflictException.class)
-          .hasMessageContaining("closed already");
+          .hasMessageContaining("already closed");
 
       UUID back = order(moving, Kind.RETURN, home);
       assertThat(ended(lab, moving, back).state()).as(lab.state()).isEqualTo(Progress.DONE);

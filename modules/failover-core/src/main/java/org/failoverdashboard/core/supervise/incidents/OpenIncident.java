@@ -259,7 +259,7 @@ public final class OpenIncident {
       if (step == FailoverStep.QUIESCE) {
         incident.outageBegins();
       }
-      step("failover.step_intended", step, names(nodes), "starting step " + step);
+      step("failover.step_intended", step, names(nodes), step.description());
     }
 
     @Override

@@ -216,7 +216,7 @@ public final class RegionMoveStore {
   /** Null where all of them are open. */
   private static final String CLOSED =
       """
-      select string_agg(region || ' is closed already, by move ' || id, '; ' order by region)
+      select string_agg(region || ' is already closed by evacuation ' || id, '; ' order by region)
       from region_move, unnest(regions) region
       where kind = 'EVACUATE' and opened_at is null and region = any (?)
       """;
@@ -438,7 +438,7 @@ public final class RegionMoveStore {
             connection.createArrayOf("text", regions.toArray()));
     if (closed != null) {
       throw new InventoryConflictException(
-          "", closed + ". Retry that move, or fail the region back.");
+          "", closed + ". Retry that evacuation, or fail the region back.");
     }
   }
 

@@ -158,7 +158,7 @@ final class RegionEvacuationIT extends MovedClusters {
         .as("the others have not come back yet")
         .containsExactly(State.WAITING, State.MOVED, State.MOVED);
     assertThatThrownBy(() -> moves.retry(back, ANN))
-        .hasMessageContaining("eu is closed already, by move " + again);
+        .hasMessageContaining("eu is already closed by evacuation " + again);
   }
 
   /** Its old primary was still away when the other region was emptied again. */
@@ -196,7 +196,7 @@ final class RegionEvacuationIT extends MovedClusters {
     schedule.reconcile();
 
     assertThatThrownBy(() -> moves.retry(back, ANN))
-        .hasMessageContaining("eu is closed already, by move " + again);
+        .hasMessageContaining("eu is already closed by evacuation " + again);
     assertThat(states(begin(Kind.RETURN))).containsExactly(State.WAITING, State.WAITING);
   }
 
@@ -232,7 +232,7 @@ final class RegionEvacuationIT extends MovedClusters {
 
     assertThatThrownBy(() -> foresee(Kind.EVACUATE))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("eu is closed already, by move " + id);
+        .hasMessageContaining("eu is already closed by evacuation " + id);
   }
 
   @Test

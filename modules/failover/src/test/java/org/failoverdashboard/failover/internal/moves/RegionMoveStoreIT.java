@@ -145,10 +145,10 @@ class RegionMoveStoreIT extends ThreeClusters {
     assertThat(store.closed()).containsExactly("eu");
     assertThatThrownBy(() -> record(entry(Kind.EVACUATE, null)))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("eu is closed already, by move " + id);
+        .hasMessageContaining("eu is already closed by evacuation " + id);
     assertThatThrownBy(() -> store.requireOpen(List.of("us", "eu")))
         .as("of a failure domain only one is")
-        .hasMessageStartingWith("eu is closed already, by move " + id + ". ");
+        .hasMessageStartingWith("eu is already closed by evacuation " + id + ". ");
     store.requireOpen(List.of("us"));
 
     record(entry(Kind.RETURN, null));

@@ -34,14 +34,14 @@ public record RoutingDecision(boolean usable, String why) {
 
   private static RoutingDecision primary(ClusterView cluster, NodeView node) {
     if (node.id().equals(cluster.successor()) && serves(node)) {
-      return yes(node, "takes writes in the place of the primary of term " + cluster.term());
+      return yes(node, "accepts writes and has replaced the primary of term " + cluster.term());
     }
     if (cluster.successor() != null || !node.id().equals(cluster.primary())) {
       return no(node, "is not the primary of term " + cluster.term());
     }
     return serves(node)
         ? yes(node, "is the primary of term " + cluster.term())
-        : no(node, "is the published primary, but " + node.state());
+        : no(node, "is the primary, but its state is " + node.state());
   }
 
   /** A primary in maintenance still gets traffic, because clients have no alternative. */
@@ -55,19 +55,19 @@ public record RoutingDecision(boolean usable, String why) {
   private static RoutingDecision replica(NodeView node, @Nullable MaxLag maxLag) {
     if (maxLag == null) {
       return node.state() == NodeState.STREAMING
-          ? yes(node, "streams")
+          ? yes(node, "is streaming")
           : no(node, "is " + node.state());
     }
     if (!streams(node)) {
       return no(node, "is " + node.state());
     }
     return maxLag.allows(node)
-        ? yes(node, "streams within the lag asked for")
-        : no(node, "streams, but is too far behind or its lag is unknown");
+        ? yes(node, "is streaming within the lag limit")
+        : no(node, "is streaming, but is too far behind or its lag is unknown");
   }
 
   private static RoutingDecision any(ClusterView cluster, NodeView node) {
-    return streams(node) ? yes(node, "streams") : primary(cluster, node);
+    return streams(node) ? yes(node, "is streaming") : primary(cluster, node);
   }
 
   private static boolean streams(NodeView node) {

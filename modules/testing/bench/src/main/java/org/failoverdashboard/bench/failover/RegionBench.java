@@ -89,8 +89,8 @@ public final class RegionBench {
     console.step("Warming up", () -> commandContext.pause(settle));
     List<Event> events = new ArrayList<>();
     try {
-      events.add(event("emptied", system, writers, () -> order(system, "evacuate"), false));
-      events.add(event("brought home", system, writers, () -> order(system, "return"), true));
+      events.add(event("evacuated", system, writers, () -> order(system, "evacuate"), false));
+      events.add(event("failed back", system, writers, () -> order(system, "return"), true));
       events.add(event(RegionResult.LOST, system, writers, () -> lose(system), false));
     } finally {
       writers.values().forEach(LabWriter::close);

@@ -68,14 +68,14 @@ final class AuditTrial {
     List<HistoryResult.ReadTimes> readings =
         List.of(
             reading("the newest", () -> page(null, null, null)),
-            reading("one person", () -> page("person-" + random.nextInt(100), null, null)),
+            reading("one user", () -> page("person-" + random.nextInt(100), null, null)),
             reading("one cluster", () -> page(null, "cluster-" + 10 * random.nextInt(20), null)),
             reading("a word, any", () -> page(null, null, word(3))),
             reading("a word, mostly rare", () -> page(null, null, word(1))),
             reading("two words", () -> page(null, null, word(3) + " " + word(3))),
             reading(
-                "a word of one person", () -> page("person-" + random.nextInt(100), null, word(3))),
-            reading("a word nobody wrote", () -> page(null, null, "nobody" + random.nextInt(9))),
+                "a word and a user", () -> page("person-" + random.nextInt(100), null, word(3))),
+            reading("a word with no matches", () -> page(null, null, "nobody" + random.nextInt(9))),
             reading("a day", () -> day(begin, events)),
             reading("an old page of a word", () -> old(begin, events)),
             reading(HistoryTrial.PAGE, () -> streamPage(events)),
@@ -167,7 +167,7 @@ final class AuditTrial {
     String table() {
       StringBuilder table = new StringBuilder();
       table.append(
-          "%,d events, %,d of them by people; the indexes of the audit take %.0f bytes for each of those%n%n"
+          "%,d events, %,d of them by users; the audit indexes use %.0f bytes for each of those%n%n"
               .formatted(events, audited, indexBytes / (double) Math.max(1, audited)));
       table.append(HistoryResult.table(reads));
       table.append(

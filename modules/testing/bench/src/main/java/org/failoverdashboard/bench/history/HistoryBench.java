@@ -55,8 +55,8 @@ public final class HistoryBench {
               + " ./failover bench history --kills N [--seed N].");
     }
     Path directory = StateDirectory.of(commandContext.repository(), "bench-history");
-    StateDirectory.lockAndClear(directory, "The benchmark of history");
-    DiskSpace.require(directory, MEGABYTES, "The benchmark of history");
+    StateDirectory.lockAndClear(directory, "The history benchmark");
+    DiskSpace.require(directory, MEGABYTES, "The history benchmark");
     if (parsed.options().containsKey("kills")) {
       kill(parsed, directory, commandContext);
       return;
@@ -77,7 +77,7 @@ public final class HistoryBench {
             parsed.count("events", 1),
             parsed.count("samples", 1));
     long bytes = (long) size.events() * BYTES_OF_EVENT + (long) size.samples() * BYTES_OF_SAMPLE;
-    DiskSpace.require(directory, MEGABYTES + bytes / MEGABYTE, "The benchmark of history");
+    DiskSpace.require(directory, MEGABYTES + bytes / MEGABYTE, "The history benchmark");
     int days = parsed.count("days", 90);
     HistoryResult result =
         in(
@@ -104,7 +104,7 @@ public final class HistoryBench {
   private static void audit(CliArguments parsed, Path directory, CommandContext commandContext) {
     int events = parsed.count("audit", 1_000_000);
     DiskSpace.require(
-        directory, MEGABYTES + (long) events * BYTES_OF_EVENT / MEGABYTE, "The benchmark of audit");
+        directory, MEGABYTES + (long) events * BYTES_OF_EVENT / MEGABYTE, "The audit benchmark");
     AuditResult audit =
         in(
             directory,

@@ -93,7 +93,7 @@ record HistoryResult(
     append(table, "events", events);
     append(table, "samples", samples);
     table.append(
-        "Adding up a minute of %,d nodes: %.0f ms. verify-history of %,d events: %.0f ms.%n%n"
+        "Aggregating one minute of %,d nodes: %.0f ms. verify-history of %,d events: %.0f ms.%n%n"
             .formatted(nodes, rollUpMs, events.rows(), verifyMs));
     table.append(table(reads));
     table.append(

@@ -50,7 +50,7 @@ public record CrashTrialResult(
             databaseKills,
             "calls acknowledged",
             answered,
-            "calls cut off or refused",
+            "calls interrupted or rejected",
             unanswered,
             "their events stored",
             stored,
@@ -58,7 +58,7 @@ public record CrashTrialResult(
             missing,
             "stored more than once",
             twice,
-            "every hash chain holds",
+            "every hash chain is intact",
             chainHolds ? "yes" : "NO");
   }
 }

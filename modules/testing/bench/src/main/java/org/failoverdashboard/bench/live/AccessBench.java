@@ -59,7 +59,7 @@ public final class AccessBench {
 
   private void measure() {
     Path directory = StateDirectory.of(commandContext.repository(), "bench-access");
-    StateDirectory.lockAndClear(directory, "The benchmark of access");
+    StateDirectory.lockAndClear(directory, "The access benchmark");
     CliConsole console = commandContext.console();
     DashboardServer dashboardServer =
         console.stepWithResult("Starting Failover Dashboard", () -> start(directory));
@@ -91,7 +91,7 @@ public final class AccessBench {
         SlowSenders.open(dashboardServer.uri(), connections, begun, A_BYTE_EACH)) {
       Histogram spread = asking.ask(PATHS, PER_SECOND, length);
       measurements.times(PART, "beside " + connections + " slow " + what, spread, 0.95, P95_MS);
-      measurements.state(PART, "slow " + what + " that were ended meanwhile", senders.ended(), "");
+      measurements.state(PART, "slow " + what + " closed by the server", senders.ended(), "");
     }
   }
 

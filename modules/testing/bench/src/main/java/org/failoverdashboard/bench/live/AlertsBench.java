@@ -50,7 +50,7 @@ public final class AlertsBench {
     }
     int clusters = parsed.count("clusters", 1_000);
     Path directory = StateDirectory.of(commandContext.repository(), "bench-alerts");
-    StateDirectory.lockAndClear(directory, "The benchmark of alerts");
+    StateDirectory.lockAndClear(directory, "The alerts benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
     try (LoadTestEnvironment stage =
@@ -106,11 +106,11 @@ public final class AlertsBench {
       stage.environment().pause(length);
       double first =
           messages.isEmpty() ? Double.NaN : (messages.peek().atNanos() - begun.atNanos()) / 1e9;
-      measurements.state(ALERTS, "from the end of all servers to the first message", first, "s");
+      measurements.state(ALERTS, "servers stopped to first notification", first, "s");
       measurements.state(ALERTS, "messages in " + length.toSeconds() + " s", messages.size(), "");
       measurements.state(
-          ALERTS, "alerts told", messages.stream().mapToInt(Message::alerts).sum(), "");
-      measurements.state(ALERTS, "processor, of one core", processStats.cpuSince(begun), "%");
+          ALERTS, "alerts sent", messages.stream().mapToInt(Message::alerts).sum(), "");
+      measurements.state(ALERTS, "CPU usage, of one core", processStats.cpuSince(begun), "%");
     } finally {
       receiver.stop(0);
     }

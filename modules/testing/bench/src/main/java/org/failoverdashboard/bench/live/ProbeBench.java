@@ -21,9 +21,9 @@ final class ProbeBench {
     DashboardServer dashboardServer = stage.first();
     ProcessStats processStats = stage.vitals(dashboardServer);
     tell(stage, measurements, USUAL_MS, settings.length());
-    measurements.state("probes", "memory of the program", processStats.residentMb(), "MB");
+    measurements.state("probes", "instance memory", processStats.residentMb(), "MB");
     measurements.state(
-        "probes", "of it live on the heap", processStats.liveHeapKb() / 1_024.0, "MB");
+        "probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
     for (int interval : INTERVALS_MS) {
       stage.declare(interval);
       stage.environment().pause(SETTLED);
@@ -45,6 +45,6 @@ final class ProbeBench {
     double cpu = processStats.cpuSince(begun);
     double answered = (metricsScraper.value("failover_probe_seconds_count") - before) / seconds;
     measurements.state("probes", wanted + " answered", answered, "/s");
-    measurements.state("probes", wanted + ", processor time of the program", cpu, "%");
+    measurements.state("probes", wanted + ", instance CPU usage", cpu, "%");
   }
 }

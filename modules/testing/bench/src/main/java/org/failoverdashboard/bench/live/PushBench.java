@@ -35,9 +35,9 @@ final class PushBench {
         double cpu = processStats.cpuSince(begun);
         FrameCounts tally = crowd.restart();
         tell(measurements, "push", tally, settings.sessions(), settings.length(), P99_MS);
-        measurements.state("push", "processor time of the program", cpu, "%");
-        measurements.state("push", "memory of the program", processStats.residentMb(), "MB");
-        measurements.none("push", "sessions that the program ended", crowd.closed());
+        measurements.state("push", "instance CPU usage", cpu, "%");
+        measurements.state("push", "instance memory", processStats.residentMb(), "MB");
+        measurements.none("push", "sessions closed by the server", crowd.closed());
       }
     }
   }
@@ -62,9 +62,9 @@ final class PushBench {
         double cpu = processStats.cpuSince(begun);
         FrameCounts tally = crowd.restart();
         tell(measurements, "many", tally, settings.many(), settings.length(), MANY_P99_MS);
-        measurements.state("many", "processor time of the program", cpu, "%");
-        measurements.state("many", "memory of the program", processStats.residentMb(), "MB");
-        measurements.none("many", "sessions that the program ended", crowd.closed());
+        measurements.state("many", "instance CPU usage", cpu, "%");
+        measurements.state("many", "instance memory", processStats.residentMb(), "MB");
+        measurements.none("many", "sessions closed by the server", crowd.closed());
       }
     }
   }

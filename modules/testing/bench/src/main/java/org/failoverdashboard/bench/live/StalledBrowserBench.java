@@ -87,8 +87,8 @@ final class StalledBrowserBench {
       measurements.state("paused", "messages then received by one", caughtUp(known, heard), "");
       measurements.state(
           "paused", "messages meanwhile received by another", reference.messages.get(), "");
-      measurements.none("paused", "paused ones that the program ended", crowd.closed());
-      measurements.none("paused", "paused ones without the newest state", behind(known, reference));
+      measurements.none("paused", "paused sessions closed by the server", crowd.closed());
+      measurements.none("paused", "paused sessions without the latest state", behind(known, reference));
     }
   }
 

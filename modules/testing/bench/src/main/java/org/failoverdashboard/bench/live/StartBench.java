@@ -82,7 +82,7 @@ public final class StartBench {
   }
 
   private void measure(Duration settle, Duration length) {
-    StateDirectory.lockAndClear(directory, "The benchmark of starts");
+    StateDirectory.lockAndClear(directory, "The startup benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
     ShutdownHook.register("end-servers", () -> clusters.forEach(LabCluster::close));
@@ -101,7 +101,7 @@ public final class StartBench {
     console.step("Measuring", () -> commandContext.pause(length));
     measurements.ask(PART, "memory, resident", processStats.residentMb(), "MB", RESIDENT_MB);
     measurements.ask(
-        PART, "processor, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
+        PART, "CPU usage, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
     again.stop();
 
     Path file = commandContext.repository().resolve("target/bench/start.json");

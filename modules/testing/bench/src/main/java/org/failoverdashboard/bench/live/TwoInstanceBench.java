@@ -91,7 +91,7 @@ final class TwoInstanceBench {
         "two", "changes a second", latency.total() / (double) length.toSeconds(), "");
     measurements.times(
         "two", "committed in one, received through the other", latency, 0.99, P99_MS);
-    measurements.none("two", "told by the other without a commit", unmatched);
+    measurements.none("two", "peer changes without a matching commit", unmatched);
   }
 
   private static String what(JsonNode cluster, JsonNode diagnosis) {

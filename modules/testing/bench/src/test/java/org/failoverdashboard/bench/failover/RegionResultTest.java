@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RegionResultTest {
   private static final Event EMPTIED =
       new Event(
-          "emptied",
+          "evacuated",
           List.of(
               outage("a", 90, 40, 1_500, 0),
               outage("b", 250, 700, 4_000, 1),
@@ -21,9 +21,9 @@ class RegionResultTest {
   void theMedianTheWorstAndTheLastClusterAreTold() {
     assertThat(EMPTIED.line())
         .isEqualTo(
-            "emptied: 3 clusters without writes for 120 ms (median), 250 ms at worst; 1 rows lost");
+            "evacuated: 3 clusters without writes for 120 ms (median), 250 ms at worst; 1 rows lost");
     assertThat(new RegionResult(3, List.of(EMPTIED)).table().lines().toList().getLast().split(" +"))
-        .containsExactly("emptied", "90", "120", "250", "700", "4000", "1");
+        .containsExactly("evacuated", "90", "120", "250", "700", "4000", "1");
   }
 
   @Test
@@ -36,7 +36,7 @@ class RegionResultTest {
 
   @Test
   void anOrderThatKeepsWritersWaitingAndALateLastClusterMissTheGoals() {
-    Event emptied = new Event("emptied", List.of(outage("a", 301, 30, 5_001, 0)));
+    Event emptied = new Event("evacuated", List.of(outage("a", 301, 30, 5_001, 0)));
     Event lost = new Event(RegionResult.LOST, List.of(outage("a", 301, 30, 5_001, 0)));
 
     assertThat(new RegionResult(1, List.of(emptied, lost)).missed())
