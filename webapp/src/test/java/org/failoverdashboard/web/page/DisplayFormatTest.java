@@ -25,14 +25,14 @@ class DisplayFormatTest {
 
   @Test
   void labelsStoredNames() {
-assertThat(displayFormat.actorKind("observer")).isEqualTo("instance");
-assertThat(displayFormat.actorKind("person")).isEqualTo("user");
-assertThat(displayFormat.actorKind("rule")).isEqualTo("rule");
-assertThat(displayFormat.constant("BLOCKED")).isEqualTo("Waiting");
-}
+    assertThat(displayFormat.actorKind("observer")).isEqualTo("instance");
+    assertThat(displayFormat.actorKind("person")).isEqualTo("user");
+    assertThat(displayFormat.actorKind("rule")).isEqualTo("rule");
+    assertThat(displayFormat.constant("BLOCKED")).isEqualTo("Waiting");
+  }
 
-@Test
-void formatsNumbersAndTimes() {
+  @Test
+  void formatsNumbersAndTimes() {
     assertThat(displayFormat.utc(AT)).isEqualTo("2026-11-24 03:14:07.123 UTC");
     assertThat(displayFormat.millis(12480.4)).isEqualTo("12.5 s");
     assertThat(displayFormat.bytes(0L)).isEqualTo("0 B");

@@ -23,10 +23,14 @@ public enum FailoverStep {
   /** Rollback of a switchover: re-enable writes on the quiesced primary. */
   RELEASE("re-enabling writes on the primary");
 
-private final String description;
+  private final String description;
 
-FailoverStep(String description) { this.description = description; }
+  FailoverStep(String description) {
+    this.description = description;
+  }
 
-/** Returns the text of the event that is recorded when the step starts. */
-public String description() { return description; }
+  /** Returns the text of the event that is recorded when the step starts. */
+  public String description() {
+    return description;
+  }
 }

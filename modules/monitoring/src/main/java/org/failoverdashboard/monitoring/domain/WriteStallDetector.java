@@ -1,6 +1,5 @@
 package org.failoverdashboard.monitoring.domain;
 
-import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +7,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;

@@ -22,8 +22,7 @@ final class ProbeBench {
     ProcessStats processStats = stage.vitals(dashboardServer);
     tell(stage, measurements, USUAL_MS, settings.length());
     measurements.state("probes", "instance memory", processStats.residentMb(), "MB");
-    measurements.state(
-        "probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
+    measurements.state("probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
     for (int interval : INTERVALS_MS) {
       stage.declare(interval);
       stage.environment().pause(SETTLED);

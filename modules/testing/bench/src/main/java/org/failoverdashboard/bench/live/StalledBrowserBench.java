@@ -88,7 +88,8 @@ final class StalledBrowserBench {
       measurements.state(
           "paused", "messages meanwhile received by another", reference.messages.get(), "");
       measurements.none("paused", "paused sessions closed by the server", crowd.closed());
-      measurements.none("paused", "paused sessions without the latest state", behind(known, reference));
+      measurements.none(
+          "paused", "paused sessions without the latest state", behind(known, reference));
     }
   }
 
