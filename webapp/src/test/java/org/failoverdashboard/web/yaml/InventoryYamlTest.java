@@ -60,7 +60,9 @@ class InventoryYamlTest {
                         "02:00-04:00",
                         "fastest",
                         7L,
-                        8L),
+                        8L,
+                        "region",
+                        "continue"),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

@@ -17,6 +17,7 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,11 +70,16 @@ final class InventoryDocumentValidator {
     List<DeclaredNode> nodes = each(fieldValidator, "nodes", form.nodes(), NodeValidator::read);
     unique(fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     onePrimary(fieldValidator, nodes);
-    // A document that names no profile must not change the timing of an existing cluster.
+    // Omitting the profile or the synchronous goal must not change them on an existing cluster.
     Policy defaults =
         stored
             .cluster(name)
-            .map(it -> it.policy().profile().applyTo(Policy.DEFAULT))
+            .map(it ->
+                it.policy()
+                    .profile()
+                    .applyTo(Policy.DEFAULT)
+                    .with(PolicyField.SYNCHRONOUS_GOAL, it.policy().synchronousGoal())
+                    .with(PolicyField.ON_NO_STANDBY, it.policy().onNoStandby()))
             .orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         name,

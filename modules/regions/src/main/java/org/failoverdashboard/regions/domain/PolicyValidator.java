@@ -10,9 +10,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.failoverdashboard.regions.api.policy.DailyWindow;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,18 @@ public final class PolicyValidator {
               field,
               FailureResponse.of((String) value) != null,
               "must be alert or fail_over, was " + value);
+      case SYNCHRONOUS_GOAL ->
+          right(
+              fieldValidator,
+              field,
+              SynchronousGoal.of((String) value) != null,
+              "must be none, node or region, was " + value);
+      case ON_NO_STANDBY ->
+          right(
+              fieldValidator,
+              field,
+              NoStandbyAction.of((String) value) != null,
+              "must be block or continue, was " + value);
       case PROFILE ->
           right(
               fieldValidator,

@@ -87,9 +87,11 @@ record InventorySnapshot(
   }
 
   private static Cluster newest(Cluster read, @Nullable Cluster old) {
-    return old != null && old.term() > read.term()
-        ? read.withTerm(old.term(), old.primary())
-        : read;
+    if (old == null) {
+      return read;
+    }
+    Cluster merged = read.withLatest(old.quorum());
+    return old.term() > read.term() ? merged.withTerm(old.term(), old.primary()) : merged;
   }
 
   InventorySnapshot published(ClusterId id, long term, NodeId primary) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 
 /**
  * A parsed value of {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2).
@@ -54,6 +55,7 @@ public record SynchronousSetting(int needed, List<String> names) {
         .results()
         .map(name -> name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
         .map(name -> name.toLowerCase(Locale.ROOT))
+        .filter(name -> !name.equals(ManagedStandbyNames.MARKER))
         .toList();
   }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param pausedBy who paused it and why; null if not paused or not recorded
  * @param tags distinct, sorted labels for filtering
  * @param version for optimistic locking; a new term does not change it
+ * @param quorum null if its synchronous standbys were never managed
  */
 public record Cluster(
     ClusterId id,
@@ -30,7 +32,8 @@ public record Cluster(
     boolean paused,
     @Nullable Suspension pausedBy,
     List<String> tags,
-    long version) {
+    long version,
+    @Nullable SynchronousQuorum quorum) {
 
   /** A tag {@code tier-1}, {@code tier-2}, ...: the lower the number, the more important. */
   private static final Pattern TIER = Pattern.compile("tier-(\\d{1,4})");
@@ -42,6 +45,21 @@ public record Cluster(
   public Cluster {
     nodes = List.copyOf(nodes);
     tags = List.copyOf(tags);
+  }
+
+  /** Creates a cluster without a recorded quorum. */
+  public Cluster(
+      ClusterId id,
+      String name,
+      Policy policy,
+      List<Node> nodes,
+      long term,
+      @Nullable NodeId primary,
+      boolean paused,
+      @Nullable Suspension pausedBy,
+      List<String> tags,
+      long version) {
+    this(id, name, policy, nodes, term, primary, paused, pausedBy, tags, version, null);
   }
 
   /** Creates a cluster without tags or pause details. */
@@ -59,15 +77,18 @@ public record Cluster(
 
   /** Returns a copy with another term and primary. */
   public Cluster withTerm(long other, @Nullable NodeId leader) {
-    return new Cluster(id, name, policy, nodes, other, leader, paused, pausedBy, tags, version);
+    return new Cluster(
+        id, name, policy, nodes, other, leader, paused, pausedBy, tags, version, quorum);
   }
 
   public Cluster with(Policy other) {
-    return new Cluster(id, name, other, nodes, term, primary, paused, pausedBy, tags, version);
+    return new Cluster(
+        id, name, other, nodes, term, primary, paused, pausedBy, tags, version, quorum);
   }
 
   public Cluster with(List<Node> others) {
-    return new Cluster(id, name, policy, others, term, primary, paused, pausedBy, tags, version);
+    return new Cluster(
+        id, name, policy, others, term, primary, paused, pausedBy, tags, version, quorum);
   }
 
   /** Returns a copy with these additional nodes in maintenance. */
@@ -129,5 +150,36 @@ public record Cluster(
 
   public Optional<Node> node(String nodeName) {
     return nodes.stream().filter(node -> node.name().equals(nodeName)).findFirst();
+  }
+
+  /** Returns the revision of the recorded quorum; 0 if there is none. */
+  public long quorumRevision() {
+    return quorum == null ? 0 : quorum.revision();
+  }
+
+  /** Returns a copy with that quorum, unless this cluster has a later one. */
+  public Cluster withLatest(@Nullable SynchronousQuorum other) {
+    return other == null || other.revision() <= quorumRevision()
+        ? this
+        : new Cluster(
+            id, name, policy, nodes, term, primary, paused, pausedBy, tags, version, other);
+  }
+
+  /** Returns the nodes that could replace the given one as the primary. */
+  public List<Node> promotableExcept(Node node) {
+    return nodes.stream()
+        .filter(it -> !it.id().equals(node.id()) && it.promotion() != Promotion.NEVER)
+        .toList();
+  }
+
+  /**
+   * Returns the names of the standbys that meet the synchronous goal while that node is the
+   * primary.
+   */
+  public List<String> eligibleStandbys(Node node) {
+    List<Node> all = promotableExcept(node);
+    List<Node> remote = all.stream().filter(it -> !it.region().equals(node.region())).toList();
+    boolean remoteOnly = policy.synchronousGoal() == SynchronousGoal.REGION && !remote.isEmpty();
+    return (remoteOnly ? remote : all).stream().map(Node::name).sorted().toList();
   }
 }

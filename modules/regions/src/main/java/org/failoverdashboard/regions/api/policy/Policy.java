@@ -39,6 +39,8 @@ import java.util.List;
  *     dataLossDelay}
  * @param shutdownGrace how long to wait for the primary to return after an orderly shutdown
  * @param dataLossDelay how long to wait for the primary to return if a failover may lose data
+ * @param synchronousGoal the goal for which {@code synchronous_standby_names} is maintained
+ * @param onNoStandby what the primary does while no standby meets that goal
  */
 public record Policy(
     boolean automaticFailover,
@@ -65,7 +67,9 @@ public record Policy(
     String home,
     TimingProfile profile,
     Duration shutdownGrace,
-    Duration dataLossDelay) {
+    Duration dataLossDelay,
+    SynchronousGoal synchronousGoal,
+    NoStandbyAction onNoStandby) {
 
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.
@@ -86,5 +90,15 @@ public record Policy(
   /** Returns a copy with one field changed. The value has the type used in documents. */
   public Policy with(PolicyField field, Object value) {
     return field.in(this, value);
+  }
+
+  /** Whether Failover Dashboard chooses the synchronous standbys. */
+  public boolean managesSynchronousStandbys() {
+    return synchronousGoal != SynchronousGoal.NONE;
+  }
+
+  /** Whether the synchronous goal is suspended while no standby meets it. */
+  public boolean continuesWithoutStandby() {
+    return managesSynchronousStandbys() && onNoStandby == NoStandbyAction.CONTINUE;
   }
 }

@@ -45,7 +45,9 @@ public enum PolicyField {
   HOME("never"),
   PROFILE("balanced"),
   SHUTDOWN_GRACE_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
-  DATA_LOSS_DELAY_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY);
+  DATA_LOSS_DELAY_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
+  SYNCHRONOUS_GOAL("none"),
+  ON_NO_STANDBY("block");
 
   /** Constants for the defaults and limits. */
   private static final class Unit {
@@ -103,6 +105,8 @@ public enum PolicyField {
       case Duration duration -> duration.toMillis();
       case FailureResponse response -> response.word();
       case TimingProfile profile -> profile.word();
+      case SynchronousGoal goal -> goal.word();
+      case NoStandbyAction action -> action.word();
       case Object same -> same;
       case null -> throw new IllegalStateException(this + " has no value");
     };
@@ -147,6 +151,12 @@ public enum PolicyField {
     Class<?> type = Shape.POLICY.types().get(ordinal());
     if (type == Duration.class && declared instanceof Number millis) {
       return Duration.ofMillis(millis.longValue());
+    }
+    if (type == SynchronousGoal.class && declared instanceof String word) {
+      return SynchronousGoal.of(word);
+    }
+    if (type == NoStandbyAction.class && declared instanceof String word) {
+      return NoStandbyAction.of(word);
     }
     if (type == TimingProfile.class && declared instanceof String word) {
       return TimingProfile.of(word);

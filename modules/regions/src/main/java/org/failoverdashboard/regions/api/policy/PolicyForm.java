@@ -37,7 +37,9 @@ public record PolicyForm(
     @Nullable String home,
     @Nullable String profile,
     @Nullable Long shutdownGraceMs,
-    @Nullable Long dataLossDelayMs) {
+    @Nullable Long dataLossDelayMs,
+    @Nullable String synchronousGoal,
+    @Nullable String onNoStandby) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.empty();

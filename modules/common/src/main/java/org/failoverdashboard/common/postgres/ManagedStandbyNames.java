@@ -1,0 +1,47 @@
+package org.failoverdashboard.common.postgres;
+
+import java.util.Collection;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Formats and recognizes a {@code synchronous_standby_names} value that Failover Dashboard
+ * maintains.
+ *
+ * <p>The list ends with a marker that matches no standby. It tells a managed list from a user's. An
+ * earlier release counts it as an unreachable standby, and so claims no lossless failover.
+ */
+public final class ManagedStandbyNames {
+  public static final String MARKER = "failover-dashboard: managed";
+
+  /** The {@code application_name} of a session that changes the list. */
+  public static final String WRITER = "failover-dashboard-sync";
+
+  /** Terminates all other such sessions, and counts those that have not exited yet. */
+  public static final String TERMINATE_WRITERS =
+      """
+      select count(pg_terminate_backend(pid)) from pg_stat_activity
+      where application_name = '%s' and usename = session_user and pid <> pg_backend_pid()
+      """
+          .formatted(WRITER);
+
+  private static final Pattern FORM =
+      Pattern.compile("ANY 1 \\((?:\"[^\"]+\", )*\"" + MARKER + "\"\\)");
+
+  private ManagedStandbyNames() {}
+
+  /** Returns the value for these standbys. Without any, it blocks all commits. */
+  public static String of(Collection<String> standbys) {
+    return QuorumStandbyNames.of(
+        Stream.concat(standbys.stream().distinct().sorted(), Stream.of(MARKER)).toList());
+  }
+
+  public static boolean isManaged(String setting) {
+    return FORM.matcher(setting).matches();
+  }
+
+  /** Whether the value is neither a user's list nor a fence. */
+  public static boolean isReplaceable(String setting) {
+    return setting.isBlank() || isManaged(setting);
+  }
+}

@@ -1,0 +1,27 @@
+package org.failoverdashboard.regions.api.inventory;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recorded guarantee of a managed {@code synchronous_standby_names}. A failover relies on this
+ * record, because an instance's last probe of the primary may predate a change.
+ *
+ * <p>Invariant: unless {@code standbys} is empty, every commit that the primary has acknowledged or
+ * can acknowledge on this timeline is on at least one of them.
+ *
+ * @param revision increases with every change; a failover cannot start from an earlier one
+ * @param primary the node that the record describes; null once its list is no longer managed
+ * @param standbys sorted node names; empty if a commit may exist only on the primary
+ * @param settled whether the primary lists exactly these standbys and no change is in progress
+ */
+public record SynchronousQuorum(
+    long revision, @Nullable NodeId primary, int timeline, List<String> standbys, boolean settled) {
+  public SynchronousQuorum {
+    standbys = standbys.stream().distinct().sorted().toList();
+  }
+
+  public boolean describes(@Nullable NodeId node, int nodeTimeline) {
+    return primary != null && primary.equals(node) && timeline == nodeTimeline;
+  }
+}

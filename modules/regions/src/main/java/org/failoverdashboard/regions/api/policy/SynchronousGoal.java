@@ -1,0 +1,24 @@
+package org.failoverdashboard.regions.api.policy;
+
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The failure that every acknowledged commit must survive. */
+public enum SynchronousGoal {
+  /** Failover Dashboard does not choose the synchronous standbys. */
+  NONE,
+  /** Any promotable standby can confirm a commit. */
+  NODE,
+  /** Only a standby in another region can confirm a commit, if the cluster has one. */
+  REGION;
+
+  /** Parses the name used in documents. Returns null for an unknown name. */
+  public static @Nullable SynchronousGoal of(@Nullable String word) {
+    return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst().orElse(null);
+  }
+
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
