@@ -9,6 +9,7 @@ import { headline, rpo, running } from "../lib/incidents.js";
 import { ask, clusterPath, subject } from "../lib/links.js";
 import { clusterLook, incidentLook } from "../lib/words.js";
 import { acts, choices, hands } from "../parts/banners.js";
+import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
 import { feed } from "../parts/feed.js";
 import { gantt } from "../parts/gantt.js";
@@ -47,6 +48,7 @@ function draw(state, now) {
   show(place("figures"), figures(incident, lasting));
   show(place("phases"), gantt(incident, running(incident) ? lasting : 0, now));
   const events = past.merged(state.events);
+  commands(events.filter((event) => event.incident === id), now);
   show(place("decisions"), decisions(events.filter((event) => event.incident === id), now, past.missing));
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);
 }

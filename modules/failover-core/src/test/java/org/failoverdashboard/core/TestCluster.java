@@ -1,5 +1,6 @@
 package org.failoverdashboard.core;
 
+import org.failoverdashboard.core.api.HookStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -358,7 +359,7 @@ public final class TestCluster {
             c.storm(),
             c.order(),
             all,
-            null));
+            null, null));
   }
 
   private static DecisionContext led(
@@ -728,4 +729,6 @@ public final class TestCluster {
   public StandbyPosition reading(String name, long position, int timeline) {
     return new StandbyPosition(node(name), new Lsn(position), timeline, false);
   }
+
+public TestCluster hooks(HookStatus status) { return circumstances(c -> new DecisionContext(true, true, false, c.sinceStart(), null, null, c.order(), List.of(), null, status)); }
 }

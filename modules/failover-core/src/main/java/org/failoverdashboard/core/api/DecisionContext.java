@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param unfenced the former primaries that accept writes and could not be fenced
  * @param electors how many instances can still vote after others were lost with the primary's
  *     region; null if all are expected to vote
+ * @param hooks null if no fence command or hook is configured
  */
 public record DecisionContext(
     boolean leading,
@@ -28,7 +29,7 @@ public record DecisionContext(
     @Nullable MassFailure storm,
     @Nullable ManualFailoverRequest order,
     List<Unfenced> unfenced,
-    @Nullable Integer electors) {
+    @Nullable Integer electors, @Nullable HookStatus hooks) {
   public DecisionContext {
     unfenced = List.copyOf(unfenced);
   }
@@ -50,9 +51,9 @@ public record DecisionContext(
         sinceLastFailover,
         storm,
         order,
-        List.of(),
-        null);
-  }
+        List.of(), null, null); }
+
+public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks; }
 
   /** Returns the number of votes required: the policy's value, capped at the remaining voters. */
   public int requiredVotes(int observers) {
@@ -69,8 +70,7 @@ public record DecisionContext(
         sinceLastFailover,
         storm,
         given,
-        unfenced,
-        electors);
+        unfenced, electors, hooks);
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -83,8 +83,7 @@ public record DecisionContext(
         sinceLastFailover == null ? null : sinceLastFailover.plus(time),
         storm,
         order,
-        unfenced,
-        electors);
+        unfenced, electors, hooks);
   }
 
   /** Returns a copy in which this instance is the leader, for dry runs. */
@@ -97,8 +96,7 @@ public record DecisionContext(
         sinceLastFailover,
         storm,
         order,
-        unfenced,
-        electors);
+        unfenced, electors, hooks);
   }
 
   /** Returns a copy in which the control database is unavailable. */
@@ -111,8 +109,7 @@ public record DecisionContext(
         sinceLastFailover,
         storm,
         order,
-        unfenced,
-        electors);
+        unfenced, electors, hooks);
   }
 
   /** Returns a copy with the given mass failure; null for none. */
@@ -125,8 +122,7 @@ public record DecisionContext(
         sinceLastFailover,
         supposed,
         order,
-        unfenced,
-        electors);
+        unfenced, electors, hooks);
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.domain;
 
+import org.failoverdashboard.core.api.HookStatus;
 import static org.failoverdashboard.core.domain.RuleTable.Rule.row;
 
 import java.time.Duration;
@@ -38,7 +39,9 @@ public final class RuleTable {
   /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
   static final String REQUESTED_WITHOUT_SPACE = "ordered-without-room";
 
-  private RuleTable() {}
+  private static final String RETRIED = " (retried after one minute)";
+
+private RuleTable() {}
 
   static final List<Rule> ROWS =
       List.of(
@@ -282,14 +285,18 @@ public final class RuleTable {
               .withReason(facts -> facts.lossRefused().map(FailoverRefusal::reason).orElse("")),
           row(
                   DataLossEstimator.SPLIT_BRAIN_RISK,
-                  "a failover is required, but the primary may still be running, and"
-                      + " detaching its standbys would not block all its commits",
+                  "a failover is required, but the primary may still be running,"
+                      + " detaching its standbys would not block all its commits, and no working fence command exists",
                   facts ->
                       facts.failoverRequired()
                           && refusedBy(facts, DataLossEstimator.SPLIT_BRAIN_RISK),
                   DecisionOutcome.REFUSE,
                   "it could keep acknowledging writes alongside the new primary (split" + " brain)")
-              .withReason(facts -> facts.lossRefused().map(FailoverRefusal::reason).orElse("")),
+              .withReason(RuleTable::splitBrainRisk),
+row(HookStatus.VETOED, "the before-promotion hook refused a failover less than a minute ago",
+facts -> facts.failoverRequired() && facts.order() == null && facts.circumstances().hookStatus().veto() != null, DecisionOutcome.REFUSE,
+"the hook runs again after that minute, or at once for a manual failover")
+.withReason(facts -> facts.circumstances().hookStatus().veto() + RETRIED),
           row(
                   REQUESTED_WITHOUT_SPACE,
                   "an operator requested the failover of a primary that is out of disk"
@@ -530,7 +537,12 @@ public final class RuleTable {
             .collect(Collectors.joining(", "));
   }
 
-  private static boolean refusedBy(DecisionFacts facts, String rule) {
+  private static String splitBrainRisk(DecisionFacts facts) {
+String risk = facts.lossRefused().map(FailoverRefusal::reason).orElse("");
+String fenceFailure = facts.circumstances().hookStatus().fenceFailure();
+return fenceFailure == null ? risk : fenceFailure + RETRIED + "; " + risk; }
+
+private static boolean refusedBy(DecisionFacts facts, String rule) {
     return facts.lossRefused().filter(refusal -> refusal.rule().equals(rule)).isPresent();
   }
 

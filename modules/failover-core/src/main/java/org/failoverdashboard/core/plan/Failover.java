@@ -56,7 +56,7 @@ public final class Failover {
   private final StepAuthorizer stepAuthorizer;
   private final FormerPrimaryFencer formerPrimaryFencer;
   private final FirstWriteCheck firstWriteCheck;
-  private final FailoverStandbys standbys;
+  private final FailoverStandbys standbys; private final FailoverHooks hooks;
 
   private FailoverState state = FailoverState.CLAIMED;
   private Duration waitedForRecovery = Duration.ZERO;
@@ -85,9 +85,8 @@ public final class Failover {
     this.firstWriteCheck =
         new FirstWriteCheck(
             claim, nodeOperations, failoverLog, stepAuthorizer, report, stepTimeouts);
-    this.standbys =
-        new FailoverStandbys(
-            claim,
+    this.hooks = new FailoverHooks(claim, failoverAdvisor, stepAuthorizer, formerPrimaryFencer);
+this.standbys = new FailoverStandbys(hooks.claimForSelection(),
             nodeOperations,
             failoverLog,
             parallelExecutor,
@@ -242,8 +241,7 @@ public final class Failover {
 
   private FailoverResult promoteBest(boolean proved)
       throws FailoverLogException, InterruptedException {
-    formerPrimaryFencer.tryToFence();
-    detachAll();
+    if (!hooks.defersSqlFence()) { formerPrimaryFencer.tryToFence(); } detachAll();
     return switch (standbys.selectCandidate(proved && !topology().mayLive())) {
       case CandidateSelector.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
@@ -274,15 +272,14 @@ public final class Failover {
 
   FailoverResult promote(Node chosen, DataLoss loss)
       throws FailoverLogException, InterruptedException {
-    GuardVeto objection = advisor.currentVeto(topology()).orElse(null);
-    if (objection != null && standbys.noneExcluded()) {
-      return abandon("vetoed", objection.reason());
-    }
+    FailoverHooks.Refusal refusal = hooks.approve(chosen, loss, () -> advisor.currentVeto(topology()).filter(_ -> standbys.noneExcluded())).orElse(null);
+if (refusal != null) { return standbys.noneExcluded() ? abandon(refusal.rule(), refusal.reason()) : new FailoverResult.Suspended(refusal.reason()); }
+formerPrimaryFencer.tryToFence();
     reportFencing(loss);
     return finish(chosen, loss);
   }
 
-  private void reportFencing(DataLoss loss) {
+  private void reportFencing(DataLoss loss) { if (hooks.hasFenced()) { report.fenced(topology().oldPrimaryName() + " was fenced by the fence command"); return; }
     List<String> exempt = topology().waited().asynchronousExemptions();
     if (!loss.isAtRisk() && exempt.isEmpty()) {
       report.fenced(
@@ -334,7 +331,7 @@ public final class Failover {
       firstWriteCheck.verify(chosen, others.stream().filter(standbys::canFollowSoon).toList());
       advisor.onWritable(chosen);
       publish(chosen, loss != null && loss.isExcluded());
-      awaitFollowers(chosen, following, others);
+      hooks.afterPromotion(chosen); awaitFollowers(chosen, following, others);
     } catch (PromotionTimeoutException late) {
       following.cancel();
       waitedForRecovery = waitedForRecovery.plus(limit);
@@ -392,7 +389,7 @@ public final class Failover {
     CandidateSelector.Choice choice = standbys.selectReplacementFor(late);
     if (choice instanceof CandidateSelector.Choice.Promote next
         && mayReplace(next, standbys.position(late))
-        && fenceCandidate(late)) {
+        && hooks.approve(next.node(), next.loss(), Optional::empty).isEmpty() && fenceCandidate(late)) {
       standbys.exclude(late);
       return finish(next.node(), next.loss());
     }
@@ -497,7 +494,7 @@ public final class Failover {
     }
     if (lifted < fenced.size()) {
       return new FailoverResult.Suspended(
-          "the former primary may be fenced and could not be unfenced");
+          reason + "; the former primary may be fenced and could not be unfenced");
     }
     return recordAbandoned(rule, reason);
   }
@@ -514,7 +511,7 @@ public final class Failover {
     standbys.restore(detached);
   }
 
-  private FailoverResult recordAbandoned(String rule, String reason) throws FailoverLogException {
+  private FailoverResult recordAbandoned(String rule, String reason) throws FailoverLogException, InterruptedException { hooks.afterFailure(rule);
     state = state.after(Trigger.ABANDON);
     failoverLog.abandoned(claim, reason);
     return new FailoverResult.Abandoned(rule, reason);
@@ -525,7 +522,9 @@ public final class Failover {
     return node;
   }
 
-  FailoverState state() {
+  FailoverHooks hooks() { return hooks; }
+
+FailoverState state() {
     return state;
   }
 

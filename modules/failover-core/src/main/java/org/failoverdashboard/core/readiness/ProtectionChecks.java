@@ -232,12 +232,12 @@ final class ProtectionChecks {
           new ReadinessCheck(
               "silence-waits",
               WORTH_KNOWING,
-              "no synchronous quorum can fence the primary, and the policy only alerts"
+              "no synchronous quorum or fence command can fence the primary, and the policy only alerts"
                   + " when it is unresponsive",
               facts ->
                   facts.lost().outcome() == DecisionOutcome.FAIL_OVER
                           && facts.primary().isPresent()
-                          && facts.cluster().policy().onSilenceWithoutQuorum()
+                          && !facts.snapshot().circumstances().hookStatus().hasFence() && facts.cluster().policy().onSilenceWithoutQuorum()
                               == FailureResponse.ALERT
                       ? Stream.ofNullable(facts.lost().loss())
                           .flatMap(loss -> loss.splitBrainRisk().stream())
@@ -246,7 +246,7 @@ final class ProtectionChecks {
               "An unresponsive primary would not be failed over automatically, because"
                   + " it may still be serving clients: {name}.",
               "Use synchronous replication with named, reachable standbys for all"
-                  + " commits, or set on_silence_without_quorum to fail_over in the policy.",
+                  + " commits, set FAILOVER_FENCE_COMMAND, or set on_silence_without_quorum to fail_over in the policy.",
               null));
 
   private ProtectionChecks() {}

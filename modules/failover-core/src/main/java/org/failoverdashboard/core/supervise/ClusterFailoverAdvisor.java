@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
+import org.failoverdashboard.core.plan.HookRunner;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,12 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
         .findFirst();
   }
 
-  @Override
+  @Override public boolean isResponding(NodeId node) {
+return supervisorContext.watches().cluster(cluster).flatMap(seen -> seen.observations().node(node)).flatMap(NodeObservations::current).isPresent(); }
+
+@Override public HookRunner hooks() { return supervisorContext.hooks(); }
+
+@Override
   public boolean isLeader() {
     return supervisorContext.leadership().leading();
   }

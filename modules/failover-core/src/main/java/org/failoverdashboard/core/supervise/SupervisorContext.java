@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.Failover;
@@ -27,7 +28,7 @@ public record SupervisorContext(
     EventEmitter emitter,
     Time time,
     StepTimeouts patience,
-    PatroniClient patroni,
+    PatroniClient patroni, HookRunner hooks,
     ErrorListener errors) {
 
   /** Receives errors that the supervisor handles by retrying, so that their cause is not lost. */
@@ -63,7 +64,7 @@ public record SupervisorContext(
         emitter,
         time,
         patience,
-        PatroniClient.NONE,
+        PatroniClient.NONE, HookRunner.NONE,
         ErrorListener.NONE);
   }
 

@@ -111,9 +111,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("gamma").down = true;
 
     assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(
-            new FailoverResult.Suspended(
-                "the former primary may be fenced and could not be unfenced"));
+        .isInstanceOfSatisfying(FailoverResult.Suspended.class, end -> assertThat(end.reason()).contains("too few WAL positions").endsWith("; the former primary may be fenced and could not be unfenced"));
     assertThat(world.log).contains("record [RESTORE, LIFT]");
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.readiness;
 
+import org.failoverdashboard.core.api.HookStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -74,7 +75,8 @@ class ReadinessTableTest {
 
   private static Stream<Case> cases() {
     return Stream.of(
-        new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"),
+        new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"), new Case(_ -> new Answers(TestCluster.healthy().hooks(new HookStatus(true, false, null, null, List.of()))), "fence-untested"),
+new Case(_ -> new Answers(TestCluster.healthy().hooks(new HookStatus(true, true, null, null, List.of("the test failed")))), "command-failed"),
         new Case(it -> it.lacks("promote", "set-primary-conninfo"), "watched-only"),
         new Case(
             it -> it.says("gamma", Kind.MANAGER, "repmgrd", "its sessions are there", "repmgr"),

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
+import org.failoverdashboard.core.plan.HookRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -81,7 +82,7 @@ class ClusterSupervisorYieldingTest {
                 room,
                 StepTimeouts.DEFAULT,
                 new UnconfiguredPatroni(),
-                SupervisorContext.ErrorListener.NONE));
+                HookRunner.NONE, SupervisorContext.ErrorListener.NONE));
     supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
+import org.failoverdashboard.core.plan.HookRunner;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
@@ -168,7 +169,7 @@ public final class SupervisorFixture
         emitter,
         this,
         StepTimeouts.DEFAULT,
-        PatroniClient.NONE,
+        PatroniClient.NONE, HookRunner.NONE,
         (action, error) -> errors.add(action + ": " + error.getMessage()));
   }
 

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import java.lang.System.Logger;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -137,7 +139,7 @@ public final class FailoverAssembly {
       SecretCipher sealer,
       SwitchoverPermission authority,
       Optional<String> rejoinCommand,
-      Duration rejoinLimit,
+      Duration rejoinLimit, HookSettings hooks,
       Consumer<DomainEvent> listeners,
       ThreadFactory threads,
       IdGenerator ids,
@@ -180,7 +182,7 @@ public final class FailoverAssembly {
   private final DefaultRegionMoveService moves;
   private final RegionMoveExecutor regionMoveExecutor;
   private final DefaultSwitchoverScheduler appointments;
-  private final RateLimitedErrorLog errors;
+  private final ConfiguredHooks hooks; private final RateLimitedErrorLog errors;
   private final PeriodicJobRunner jobs;
 
   public FailoverAssembly(FailoverDependencies given) {
@@ -216,7 +218,9 @@ public final class FailoverAssembly {
     this.snapshotFactory =
         new SnapshotFactory(
             given.watches(), given.control(), lease, jdbcVoteStore, brake, given.time());
-    this.ownershipStore = new OwnershipStore(given.database(), given.events());
+    this.hooks = new ConfiguredHooks(given.hooks(), given.database(), given.watches(), emitter, given.threads(), given.time());
+snapshotFactory.useHookStatus(hooks::status);
+this.ownershipStore = new OwnershipStore(given.database(), given.events());
     this.patroni = new PatroniRestClient(given.inventory());
     OwnershipMarkerWriter markerWriter =
         new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
@@ -326,7 +330,7 @@ public final class FailoverAssembly {
                 new Job("read the pending operations", supervisorRegistry::dispatchOperations),
                 new Job("rejoin former primaries", rejoinCoordinator::reconcile),
                 new Job("switch back after drills", drillSwitchback::submitDue),
-                new Job("expire approval requests", approvals::expire),
+                new Job("check the fence command and hooks", () -> hooks.refresh(readiness)), new Job("expire approval requests", approvals::expire),
                 new Job("read the ownership records", ownershipStore::read)),
             errors,
             given.control()::reportUnavailable);
@@ -387,7 +391,7 @@ public final class FailoverAssembly {
         emitter,
         given.time(),
         StepTimeouts.DEFAULT,
-        patroni,
+        patroni, hooks,
         (action, error) -> errors.failed(action, nameOf(cluster), error));
   }
 
@@ -527,7 +531,7 @@ public final class FailoverAssembly {
 
   /** Waits for running failovers, stops the supervisors and releases the leader lease. */
   public void stop() {
-    supervisorRegistry.stopDispatching();
+    supervisorRegistry.stopDispatching(); hooks.stop();
     try {
       awaitEnds();
     } catch (InterruptedException now) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -77,6 +78,8 @@ class FailoverBeans {
                 switchoverPermission,
                 rejoinCommand,
                 rejoinLimit,
+// The launcher merges all settings into the environment. Their names vary by cluster.
+new HookSettings(System.getenv()),
                 new DrillMarker(simulationService::running, events::fire),
                 threads,
                 idGenerator,

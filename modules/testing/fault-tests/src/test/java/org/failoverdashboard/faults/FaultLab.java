@@ -54,7 +54,7 @@ final class FaultLab implements AutoCloseable {
   final LabWriter writer;
   final SplitBrainDetector splitBrainDetector;
   final boolean synchronous;
-  private final Policy policy;
+  private final Policy policy; private final Map<String, String> hooks;
   private final RedisServer redis;
   private final FaultProxy redisProxy;
   private final @Nullable RejoinTarget rejoinTarget;
@@ -64,7 +64,7 @@ final class FaultLab implements AutoCloseable {
 
   private FaultLab(Plan plan, Path directory) throws SQLException {
     this.directory = directory;
-    this.policy = plan.policy;
+    this.policy = plan.policy; this.hooks = plan.hooks;
     this.synchronous = plan.synchronous;
     this.redis =
         new RedisServer(
@@ -100,7 +100,7 @@ final class FaultLab implements AutoCloseable {
     private List<String> nodes = List.of("eu", "us", "ap");
     private List<String> observers = List.of("one", "two", "three");
     private Map<String, String> parameters = Map.of();
-    private boolean rejoins;
+    private boolean rejoins; private Map<String, String> hooks = Map.of();
 
     /** No time has to pass between two tests. */
     private Policy policy = Policies.quick();
@@ -125,7 +125,9 @@ final class FaultLab implements AutoCloseable {
       return this;
     }
 
-    Plan parameters(Map<String, String> more) {
+    Plan hooks(Map<String, String> settings) { hooks = settings; return this; }
+
+Plan parameters(Map<String, String> more) {
       parameters = more;
       return this;
     }
@@ -163,7 +165,7 @@ final class FaultLab implements AutoCloseable {
         network.addresses(),
         cluster.observer(),
         Optional.of("redis://:s3cret@" + redisProxy.address()),
-        Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand));
+        Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand), hooks);
   }
 
   /** One more observer; it is there until the lab ends. */

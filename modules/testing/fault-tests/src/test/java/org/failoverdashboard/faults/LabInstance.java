@@ -1,5 +1,6 @@
 package org.failoverdashboard.faults;
 
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class LabInstance implements AutoCloseable {
                 new PlaintextCipher(),
                 (_, _) -> true,
                 settings.rejoinCommand(),
-                Duration.ofMinutes(2),
+                Duration.ofMinutes(2), new HookSettings(settings.hooks()),
                 listener,
                 threads,
                 idGenerator,

@@ -20,6 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
  * @param signIn the credentials for all nodes
  * @param redis empty to run without Redis
  * @param rejoinCommand the command template; may be empty
+ * @param hooks the fence command and hook settings; for in-process instances only
  */
 record LabInstanceSettings(
     String name,
@@ -27,8 +28,10 @@ record LabInstanceSettings(
     Map<String, HostPort> nodes,
     Credentials signIn,
     Optional<String> redis,
-    Optional<String> rejoinCommand) {
+    Optional<String> rejoinCommand, Map<String, String> hooks) {
   private static final String NODE = "node.";
+
+LabInstanceSettings(String name, HostPort control, Map<String, HostPort> nodes, Credentials signIn, Optional<String> redis, Optional<String> rejoinCommand) { this(name, control, nodes, signIn, redis, rejoinCommand, Map.of()); }
 
   /** For a process of its own. */
   void write(Path file) {

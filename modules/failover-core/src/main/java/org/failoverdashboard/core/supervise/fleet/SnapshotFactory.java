@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.supervise.fleet;
 
+import org.failoverdashboard.core.api.HookStatus;
+import java.util.function.Function;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
@@ -60,7 +62,8 @@ public final class SnapshotFactory {
   /** Since when each is worked on. */
   private final Map<NodeId, Long> workedOn = new ConcurrentHashMap<>();
 
-  private volatile Set<String> closed = Set.of();
+  private volatile Function<Cluster, @Nullable HookStatus> hookStatus = _ -> null;
+private volatile Set<String> closed = Set.of();
   private volatile List<KnownInstance> watchers = List.of();
 
   public SnapshotFactory(
@@ -79,6 +82,9 @@ public final class SnapshotFactory {
     this.time = time;
     this.startedNanos = time.nanoTime();
   }
+
+/** Sets the source of each cluster's hook status. It must not perform I/O. */
+public void useHookStatus(Function<Cluster, @Nullable HookStatus> source) { hookStatus = source; }
 
   /** Notes a failed fencing attempt, so that other decisions proceed until the retry. */
   public void notFenced(NodeId node, String why) {
@@ -345,7 +351,7 @@ public final class SnapshotFactory {
         cachedFleetView == null ? null : cachedFleetView.storm(),
         null,
         unfenced(seen.observations().cluster()),
-        cachedFleetView == null ? null : voterCount(seen, () -> cachedFleetView));
+        cachedFleetView == null ? null : voterCount(seen, () -> cachedFleetView), hookStatus.apply(seen.observations().cluster()));
   }
 
   private @Nullable Duration sinceLastFailover(ClusterId cluster) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise.orders;
 
+import org.failoverdashboard.core.plan.HookRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -83,7 +84,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
             time,
             StepTimeouts.DEFAULT,
             this,
-            SupervisorContext.ErrorListener.NONE);
+            HookRunner.NONE, SupervisorContext.ErrorListener.NONE);
     return room.supervisor(supervisorContext);
   }
 

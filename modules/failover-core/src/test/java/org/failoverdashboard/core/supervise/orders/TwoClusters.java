@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise.orders;
 
+import org.failoverdashboard.core.plan.HookRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -153,7 +154,7 @@ abstract class TwoClusters implements PatroniClient {
             time,
             StepTimeouts.DEFAULT,
             this,
-            SupervisorContext.ErrorListener.NONE);
+            HookRunner.NONE, SupervisorContext.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
     ClusterSupervisor supervisor = room.supervisor(supervisorContext);
     supervisor.submit(

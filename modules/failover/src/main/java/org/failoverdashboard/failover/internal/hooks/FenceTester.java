@@ -1,0 +1,90 @@
+package org.failoverdashboard.failover.internal.hooks;
+
+import java.util.Set;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ThreadFactory;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import java.util.HashMap;
+import java.util.stream.Stream;
+import java.util.List;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Runs the fence test command in the background, on every instance, because any may lead. */
+final class FenceTester {
+
+  private static final Duration AFTER_SUCCESS = Duration.ofMinutes(10);
+  private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
+  private static final int CONCURRENCY = 4;
+
+  private record Outcome(long dueNanos, @Nullable String error) {}
+
+  private record Target(String cluster, Node node) {}
+
+  private final HookSettings settings;
+  private final ThreadFactory threads;
+  private final Time time;
+  private final Map<Target, Outcome> outcomes = new ConcurrentHashMap<>();
+  private final Set<Target> running = ConcurrentHashMap.newKeySet();
+  private volatile boolean stopped;
+
+  FenceTester(HookSettings settings, ThreadFactory threads, Time time) {
+    this.settings = settings;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  /** Starts the most overdue tests without waiting. An edited node counts as untested. */
+  void startDue(List<Cluster> clusters) {
+    Set<Target> targets = clusters.stream().flatMap(this::targets).collect(Collectors.toSet());
+    outcomes.keySet().retainAll(targets);
+    long now = time.nanoTime();
+    targets.stream()
+        .filter(target -> !running.contains(target))
+        .map(target -> Map.entry(target, outcomes.computeIfAbsent(target, _ -> new Outcome(now, null)).dueNanos() - now))
+        .filter(wait -> wait.getValue() <= 0)
+        .sorted(Map.Entry.comparingByValue())
+        .limit(Math.max(0, CONCURRENCY - running.size()))
+        .forEach(due -> start(due.getKey()));
+  }
+
+  Stream<String> errors(Cluster cluster) {
+    return targets(cluster).flatMap(target -> Stream.ofNullable(outcomes.get(target))).flatMap(outcome -> Stream.ofNullable(outcome.error()));
+  }
+
+  void stop() { stopped = true; }
+
+  private Stream<Target> targets(Cluster cluster) {
+    return cluster.nodes().size() > 1 && settings.has(Hook.FENCE_TEST, cluster.name())
+        ? cluster.nodes().stream().filter(node -> !node.maintenance()).map(node -> new Target(cluster.name(), node))
+        : Stream.empty();
+  }
+
+  private void start(Target target) {
+    running.add(target);
+    Thread thread = threads.newThread(() -> test(target));
+    thread.setName("fence-test-" + target.node().name());
+    thread.start();
+  }
+
+  private void test(Target target) {
+    Map<String, String> values = new HashMap<>(Hook.values("node", target.node()));
+    values.put("cluster", target.cluster());
+    try {
+      HookProcess.Result result = HookProcess.run(settings.arguments(Hook.FENCE_TEST, target.cluster(), values), settings.timeout(Hook.FENCE_TEST, target.cluster()), () -> !stopped, time);
+      outcomes.put(target, result.succeeded()
+          ? new Outcome(time.nanoTime() + AFTER_SUCCESS.toNanos(), null)
+          : new Outcome(time.nanoTime() + AFTER_FAILURE.toNanos(), "the fence test command for " + target.node().name() + " " + result.summary()));
+    } catch (InterruptedException shutdown) {
+      Thread.currentThread().interrupt();
+    } finally {
+      running.remove(target);
+    }
+  }
+}
