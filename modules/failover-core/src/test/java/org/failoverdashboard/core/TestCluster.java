@@ -1,6 +1,5 @@
 package org.failoverdashboard.core;
 
-import org.failoverdashboard.core.api.HookStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
@@ -359,7 +359,8 @@ public final class TestCluster {
             c.storm(),
             c.order(),
             all,
-            null, null));
+            null,
+            null));
   }
 
   private static DecisionContext led(
@@ -730,5 +731,9 @@ public final class TestCluster {
     return new StandbyPosition(node(name), new Lsn(position), timeline, false);
   }
 
-public TestCluster hooks(HookStatus status) { return circumstances(c -> new DecisionContext(true, true, false, c.sinceStart(), null, null, c.order(), List.of(), null, status)); }
+  public TestCluster hooks(HookStatus status) {
+    return circumstances(c ->
+        new DecisionContext(
+            true, true, false, c.sinceStart(), null, null, c.order(), List.of(), null, status));
+  }
 }

@@ -23,6 +23,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.failoverdashboard.common.text.NameSuggestions;
 import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -202,6 +203,11 @@ final class SettingsLoader {
 
   /** Rejects invalid values before anything is started or created. */
   static void check(Map<String, String> variables) {
+    try {
+      new HookSettings(variables).requireExecutables();
+    } catch (IllegalArgumentException invalid) {
+      throw new LauncherException(String.valueOf(invalid.getMessage()), invalid);
+    }
     for (Map.Entry<String, SettingType> known : KNOWN.entrySet()) {
       String value = variables.getOrDefault(known.getKey(), "").strip();
       SettingType settingType = known.getValue();
@@ -245,7 +251,10 @@ final class SettingsLoader {
 
   private static String suggestion(String name) {
     return NameSuggestions.nearest(
-            name, Stream.concat(SettingAliases.standardNames().stream(), KNOWN.keySet().stream()))
+            name,
+            Stream.concat(
+                SettingAliases.standardNames().stream(),
+                Stream.concat(KNOWN.keySet().stream(), HookSettings.names())))
         .map(known -> " The closest match is " + known + ".")
         .orElse("");
   }
@@ -343,6 +352,7 @@ final class SettingsLoader {
   private static boolean isKnown(String name) {
     return KNOWN.containsKey(name)
         || SettingAliases.standardNames().contains(name)
+        || HookSettings.isSetting(name)
         || name.startsWith(TELEMETRY)
         || secretIn(name) != null;
   }

@@ -67,7 +67,7 @@ public final class AlertRules {
   private static final String SLOWER_THAN_USUAL = "slower-than-usual";
   private static final String NOT_READY = "not-ready";
   private static final String COMMAND_FAILED = "command-failed";
-private static final String CERTIFICATE_ENDS = "certificate-ends";
+  private static final String CERTIFICATE_ENDS = "certificate-ends";
 
   /**
    * Alerts that result from a primary failure and are acknowledged with its incident. Split brain
@@ -370,7 +370,14 @@ private static final String CERTIFICATE_ENDS = "certificate-ends";
               "Clients that verify the certificate cannot connect after it expires."
                   + " Install a new certificate and reload PostgreSQL.",
               finding(CERTIFICATE_ENDS)),
-new AlertRule(COMMAND_FAILED, WARNING, AT_ONCE, "the fence test command fails, or a fence command or hook failed without blocking its operation", "the test passes; otherwise after the next operation or one hour", "Fix the command. If the after-promotion hook failed, clients may still be routed to the former primary: complete its work manually. The incident page shows the output of hooks.", finding(COMMAND_FAILED)),
+          new AlertRule(
+              COMMAND_FAILED,
+              WARNING,
+              AT_ONCE,
+              "the fence test command fails, or a fence command or hook failed without blocking its operation",
+              "the test passes; otherwise after the next operation or one hour",
+              "Fix the command. If the after-promotion hook failed, clients may still be routed to the former primary: complete its work manually. The incident page shows the output of hooks.",
+              finding(COMMAND_FAILED)),
           new AlertRule(
               "paused",
               WARNING,
@@ -519,9 +526,15 @@ new AlertRule(COMMAND_FAILED, WARNING, AT_ONCE, "the fence test command fails, o
   }
 
   private static Function<AlertFacts, Stream<AlertMatch>> finding(String check) {
-return clusters(watched -> Stream.ofNullable(watched.readiness()).flatMap(it -> it.findings().stream()).filter(finding -> finding.check().equals(check)).findFirst().map(finding -> watched.at(finding.node(), finding.consequence()))); }
+    return clusters(watched ->
+        Stream.ofNullable(watched.readiness())
+            .flatMap(it -> it.findings().stream())
+            .filter(finding -> finding.check().equals(check))
+            .findFirst()
+            .map(finding -> watched.at(finding.node(), finding.consequence())));
+  }
 
-private static Function<AlertFacts, Stream<AlertMatch>> clusters(
+  private static Function<AlertFacts, Stream<AlertMatch>> clusters(
       Function<ClusterAlertFacts, Optional<AlertMatch>> found) {
     return seen -> seen.clusters().stream().flatMap(watched -> found.apply(watched).stream());
   }

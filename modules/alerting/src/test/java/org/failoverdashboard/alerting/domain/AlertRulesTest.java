@@ -217,7 +217,11 @@ class AlertRulesTest {
                     finding("replay-paused", Severity.FORBIDS_BOTH, "orders-2"),
                     finding("certificate-ends", Severity.WORTH_KNOWING, "orders-2"))),
             Map.of("orders/certificate-ends", "It is certificate-ends.")),
-        new Case("a hook failed", seen(found(finding("command-failed", Severity.WORTH_KNOWING, null))), Map.of("orders/command-failed", "It is command-failed.")), new Case(
+        new Case(
+            "a hook failed",
+            seen(found(finding("command-failed", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/command-failed", "It is command-failed.")),
+        new Case(
             "automatic failover is paused",
             seen(
                 found(

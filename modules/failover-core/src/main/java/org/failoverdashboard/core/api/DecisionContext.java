@@ -29,7 +29,8 @@ public record DecisionContext(
     @Nullable MassFailure storm,
     @Nullable ManualFailoverRequest order,
     List<Unfenced> unfenced,
-    @Nullable Integer electors, @Nullable HookStatus hooks) {
+    @Nullable Integer electors,
+    @Nullable HookStatus hooks) {
   public DecisionContext {
     unfenced = List.copyOf(unfenced);
   }
@@ -51,9 +52,14 @@ public record DecisionContext(
         sinceLastFailover,
         storm,
         order,
-        List.of(), null, null); }
+        List.of(),
+        null,
+        null);
+  }
 
-public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks; }
+  public HookStatus hookStatus() {
+    return hooks == null ? HookStatus.NONE : hooks;
+  }
 
   /** Returns the number of votes required: the policy's value, capped at the remaining voters. */
   public int requiredVotes(int observers) {
@@ -70,7 +76,9 @@ public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks;
         sinceLastFailover,
         storm,
         given,
-        unfenced, electors, hooks);
+        unfenced,
+        electors,
+        hooks);
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -83,7 +91,9 @@ public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks;
         sinceLastFailover == null ? null : sinceLastFailover.plus(time),
         storm,
         order,
-        unfenced, electors, hooks);
+        unfenced,
+        electors,
+        hooks);
   }
 
   /** Returns a copy in which this instance is the leader, for dry runs. */
@@ -96,7 +106,9 @@ public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks;
         sinceLastFailover,
         storm,
         order,
-        unfenced, electors, hooks);
+        unfenced,
+        electors,
+        hooks);
   }
 
   /** Returns a copy in which the control database is unavailable. */
@@ -109,7 +121,9 @@ public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks;
         sinceLastFailover,
         storm,
         order,
-        unfenced, electors, hooks);
+        unfenced,
+        electors,
+        hooks);
   }
 
   /** Returns a copy with the given mass failure; null for none. */
@@ -122,7 +136,9 @@ public HookStatus hookStatus() { return hooks == null ? HookStatus.NONE : hooks;
         sinceLastFailover,
         supposed,
         order,
-        unfenced, electors, hooks);
+        unfenced,
+        electors,
+        hooks);
   }
 
   /**

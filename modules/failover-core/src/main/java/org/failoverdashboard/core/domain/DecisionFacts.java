@@ -242,7 +242,10 @@ public record DecisionFacts(
   Optional<FailoverRefusal> lossRefused() {
     return electorate == null || loss == null
         ? Optional.empty()
-        : DataLossEstimator.refused(loss, circumstances().hookStatus().canFence() ? electorate.withMayLive(false) : electorate, policy());
+        : DataLossEstimator.refused(
+            loss,
+            circumstances().hookStatus().canFence() ? electorate.withMayLive(false) : electorate,
+            policy());
   }
 
   /** Returns the nodes other than the published primary that accept writes. */

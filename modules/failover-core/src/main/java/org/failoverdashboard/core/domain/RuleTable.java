@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.domain;
 
-import org.failoverdashboard.core.api.HookStatus;
 import static org.failoverdashboard.core.domain.RuleTable.Rule.row;
 
 import java.time.Duration;
@@ -17,6 +16,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -41,7 +41,7 @@ public final class RuleTable {
 
   private static final String RETRIED = " (retried after one minute)";
 
-private RuleTable() {}
+  private RuleTable() {}
 
   static final List<Rule> ROWS =
       List.of(
@@ -293,10 +293,16 @@ private RuleTable() {}
                   DecisionOutcome.REFUSE,
                   "it could keep acknowledging writes alongside the new primary (split" + " brain)")
               .withReason(RuleTable::splitBrainRisk),
-row(HookStatus.VETOED, "the before-promotion hook refused a failover less than a minute ago",
-facts -> facts.failoverRequired() && facts.order() == null && facts.circumstances().hookStatus().veto() != null, DecisionOutcome.REFUSE,
-"the hook runs again after that minute, or at once for a manual failover")
-.withReason(facts -> facts.circumstances().hookStatus().veto() + RETRIED),
+          row(
+                  HookStatus.VETOED,
+                  "the before-promotion hook refused a failover less than a minute ago",
+                  facts ->
+                      facts.failoverRequired()
+                          && facts.order() == null
+                          && facts.circumstances().hookStatus().veto() != null,
+                  DecisionOutcome.REFUSE,
+                  "the hook runs again after that minute, or at once for a manual failover")
+              .withReason(facts -> facts.circumstances().hookStatus().veto() + RETRIED),
           row(
                   REQUESTED_WITHOUT_SPACE,
                   "an operator requested the failover of a primary that is out of disk"
@@ -538,11 +544,12 @@ facts -> facts.failoverRequired() && facts.order() == null && facts.circumstance
   }
 
   private static String splitBrainRisk(DecisionFacts facts) {
-String risk = facts.lossRefused().map(FailoverRefusal::reason).orElse("");
-String fenceFailure = facts.circumstances().hookStatus().fenceFailure();
-return fenceFailure == null ? risk : fenceFailure + RETRIED + "; " + risk; }
+    String risk = facts.lossRefused().map(FailoverRefusal::reason).orElse("");
+    String fenceFailure = facts.circumstances().hookStatus().fenceFailure();
+    return fenceFailure == null ? risk : fenceFailure + RETRIED + "; " + risk;
+  }
 
-private static boolean refusedBy(DecisionFacts facts, String rule) {
+  private static boolean refusedBy(DecisionFacts facts, String rule) {
     return facts.lossRefused().filter(refusal -> refusal.rule().equals(rule)).isPresent();
   }
 

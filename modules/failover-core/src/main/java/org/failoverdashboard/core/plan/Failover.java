@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
@@ -56,7 +55,8 @@ public final class Failover {
   private final StepAuthorizer stepAuthorizer;
   private final FormerPrimaryFencer formerPrimaryFencer;
   private final FirstWriteCheck firstWriteCheck;
-  private final FailoverStandbys standbys; private final FailoverHooks hooks;
+  private final FailoverStandbys standbys;
+  private final FailoverHooks hooks;
 
   private FailoverState state = FailoverState.CLAIMED;
   private Duration waitedForRecovery = Duration.ZERO;
@@ -86,7 +86,9 @@ public final class Failover {
         new FirstWriteCheck(
             claim, nodeOperations, failoverLog, stepAuthorizer, report, stepTimeouts);
     this.hooks = new FailoverHooks(claim, failoverAdvisor, stepAuthorizer, formerPrimaryFencer);
-this.standbys = new FailoverStandbys(hooks.claimForSelection(),
+    this.standbys =
+        new FailoverStandbys(
+            hooks.claimForSelection(),
             nodeOperations,
             failoverLog,
             parallelExecutor,
@@ -241,7 +243,10 @@ this.standbys = new FailoverStandbys(hooks.claimForSelection(),
 
   private FailoverResult promoteBest(boolean proved)
       throws FailoverLogException, InterruptedException {
-    if (!hooks.defersSqlFence()) { formerPrimaryFencer.tryToFence(); } detachAll();
+    if (!hooks.defersSqlFence()) {
+      formerPrimaryFencer.tryToFence();
+    }
+    detachAll();
     return switch (standbys.selectCandidate(proved && !topology().mayLive())) {
       case CandidateSelector.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
@@ -272,14 +277,28 @@ this.standbys = new FailoverStandbys(hooks.claimForSelection(),
 
   FailoverResult promote(Node chosen, DataLoss loss)
       throws FailoverLogException, InterruptedException {
-    FailoverHooks.Refusal refusal = hooks.approve(chosen, loss, () -> advisor.currentVeto(topology()).filter(_ -> standbys.noneExcluded())).orElse(null);
-if (refusal != null) { return standbys.noneExcluded() ? abandon(refusal.rule(), refusal.reason()) : new FailoverResult.Suspended(refusal.reason()); }
-formerPrimaryFencer.tryToFence();
+    FailoverHooks.Refusal refusal =
+        hooks
+            .approve(
+                chosen,
+                loss,
+                () -> advisor.currentVeto(topology()).filter(_ -> standbys.noneExcluded()))
+            .orElse(null);
+    if (refusal != null) {
+      return standbys.noneExcluded()
+          ? abandon(refusal.rule(), refusal.reason())
+          : new FailoverResult.Suspended(refusal.reason());
+    }
+    formerPrimaryFencer.tryToFence();
     reportFencing(loss);
     return finish(chosen, loss);
   }
 
-  private void reportFencing(DataLoss loss) { if (hooks.hasFenced()) { report.fenced(topology().oldPrimaryName() + " was fenced by the fence command"); return; }
+  private void reportFencing(DataLoss loss) {
+    if (hooks.hasFenced()) {
+      report.fenced(topology().oldPrimaryName() + " was fenced by the fence command");
+      return;
+    }
     List<String> exempt = topology().waited().asynchronousExemptions();
     if (!loss.isAtRisk() && exempt.isEmpty()) {
       report.fenced(
@@ -331,7 +350,8 @@ formerPrimaryFencer.tryToFence();
       firstWriteCheck.verify(chosen, others.stream().filter(standbys::canFollowSoon).toList());
       advisor.onWritable(chosen);
       publish(chosen, loss != null && loss.isExcluded());
-      hooks.afterPromotion(chosen); awaitFollowers(chosen, following, others);
+      hooks.afterPromotion(chosen);
+      awaitFollowers(chosen, following, others);
     } catch (PromotionTimeoutException late) {
       following.cancel();
       waitedForRecovery = waitedForRecovery.plus(limit);
@@ -389,7 +409,8 @@ formerPrimaryFencer.tryToFence();
     CandidateSelector.Choice choice = standbys.selectReplacementFor(late);
     if (choice instanceof CandidateSelector.Choice.Promote next
         && mayReplace(next, standbys.position(late))
-        && hooks.approve(next.node(), next.loss(), Optional::empty).isEmpty() && fenceCandidate(late)) {
+        && hooks.approve(next.node(), next.loss(), Optional::empty).isEmpty()
+        && fenceCandidate(late)) {
       standbys.exclude(late);
       return finish(next.node(), next.loss());
     }
@@ -511,7 +532,9 @@ formerPrimaryFencer.tryToFence();
     standbys.restore(detached);
   }
 
-  private FailoverResult recordAbandoned(String rule, String reason) throws FailoverLogException, InterruptedException { hooks.afterFailure(rule);
+  private FailoverResult recordAbandoned(String rule, String reason)
+      throws FailoverLogException, InterruptedException {
+    hooks.afterFailure(rule);
     state = state.after(Trigger.ABANDON);
     failoverLog.abandoned(claim, reason);
     return new FailoverResult.Abandoned(rule, reason);
@@ -522,9 +545,11 @@ formerPrimaryFencer.tryToFence();
     return node;
   }
 
-  FailoverHooks hooks() { return hooks; }
+  FailoverHooks hooks() {
+    return hooks;
+  }
 
-FailoverState state() {
+  FailoverState state() {
     return state;
   }
 

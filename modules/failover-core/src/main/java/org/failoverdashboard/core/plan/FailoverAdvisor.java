@@ -1,10 +1,10 @@
 package org.failoverdashboard.core.plan;
 
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import java.util.Optional;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Gives a running failover access to the current monitoring and leadership state. */
 public interface FailoverAdvisor {
@@ -33,9 +33,13 @@ public interface FailoverAdvisor {
   /** Reports that the standby streams from the promoted node and can act as its witness. */
   void onStreaming(Node standby, Node promoted);
 
-/** Whether the latest probe of the node succeeded. Performs no I/O. */
-default boolean isResponding(NodeId node) { return false; }
+  /** Whether the latest probe of the node succeeded. Performs no I/O. */
+  default boolean isResponding(NodeId node) {
+    return false;
+  }
 
-/** Returns the cluster's commands. There are none by default, so a warm-up cannot run one. */
-default HookRunner hooks() { return HookRunner.NONE; }
+  /** Returns the cluster's commands. There are none by default, so a warm-up cannot run one. */
+  default HookRunner hooks() {
+    return HookRunner.NONE;
+  }
 }

@@ -1,19 +1,19 @@
 package org.failoverdashboard.core.plan;
 
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.regions.api.inventory.Node;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.HookStatus;
-import org.failoverdashboard.core.api.FailoverStep;
-import java.util.Optional;
-import java.util.HashMap;
-import java.util.function.Supplier;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.DataLossEstimator;
-import java.time.Duration;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Applies the fence command and the hooks to one attempt of a failover or switchover.
@@ -37,35 +37,49 @@ final class FailoverHooks {
   private final FailoverAdvisor advisor;
   private final StepAuthorizer authorizer;
   private final FormerPrimaryFencer sqlFence;
-  
-  private boolean fenced; private Runnable beforeFailureHook = () -> {};
 
-  FailoverHooks(FailoverClaim claim, FailoverAdvisor advisor, StepAuthorizer authorizer, FormerPrimaryFencer sqlFence) {
+  private boolean fenced;
+  private Runnable beforeFailureHook = () -> {};
+
+  FailoverHooks(
+      FailoverClaim claim,
+      FailoverAdvisor advisor,
+      StepAuthorizer authorizer,
+      FormerPrimaryFencer sqlFence) {
     this.claim = claim;
     this.topology = claim.electorate();
     this.advisor = advisor;
     this.authorizer = authorizer;
     this.sqlFence = sqlFence;
-    
   }
 
-  boolean has(Hook hook) { return advisor.hooks().has(hook, topology.cluster()); }
+  boolean has(Hook hook) {
+    return advisor.hooks().has(hook, topology.cluster());
+  }
 
   /** Whether the fence command succeeded in this attempt. */
-  boolean hasFenced() { return fenced; }
+  boolean hasFenced() {
+    return fenced;
+  }
 
   /** A switchover never runs the fence command, even if it continues as a failover. */
-private boolean mayFence() { return claim.target() == null && has(Hook.FENCE); }
+  private boolean mayFence() {
+    return claim.target() == null && has(Hook.FENCE);
+  }
 
-/** Selection may assume a stopped primary, because {@link #approve} enforces that. */
-  FailoverClaim claimForSelection() { return mayFence() ? claim.withPrimaryMayLive(false) : claim; }
+  /** Selection may assume a stopped primary, because {@link #approve} enforces that. */
+  FailoverClaim claimForSelection() {
+    return mayFence() ? claim.withPrimaryMayLive(false) : claim;
+  }
 
   /**
    * Whether the SQL fence must wait for {@link #approve}. An unanswered attempt cannot be rolled
    * back, so a refused failover would stay open and block a manual one.
    */
   boolean defersSqlFence() {
-    return (has(Hook.FENCE) || has(Hook.BEFORE_PROMOTION)) && topology.mayLive() && !advisor.isResponding(topology.oldPrimary());
+    return (has(Hook.FENCE) || has(Hook.BEFORE_PROMOTION))
+        && topology.mayLive()
+        && !advisor.isResponding(topology.oldPrimary());
   }
 
   /**
@@ -74,9 +88,11 @@ private boolean mayFence() { return claim.target() == null && has(Hook.FENCE); }
    *
    * @param guards evaluated again after each command, because the cluster may be paused meanwhile
    */
-  Optional<Refusal> approve(Node candidate, DataLoss loss, Supplier<Optional<GuardVeto>> guards) throws FailoverLogException, InterruptedException {
-    
-    Supplier<Optional<Refusal>> guarded = () -> guards.get().map(veto -> new Refusal("vetoed", veto.reason()));
+  Optional<Refusal> approve(Node candidate, DataLoss loss, Supplier<Optional<GuardVeto>> guards)
+      throws FailoverLogException, InterruptedException {
+
+    Supplier<Optional<Refusal>> guarded =
+        () -> guards.get().map(veto -> new Refusal("vetoed", veto.reason()));
     Optional<Refusal> refusal = guarded.get();
     if (refusal.isEmpty() && has(Hook.BEFORE_PROMOTION)) {
       refusal = beforePromotion(candidate).or(guarded);
@@ -87,32 +103,47 @@ private boolean mayFence() { return claim.target() == null && has(Hook.FENCE); }
     return refusal;
   }
 
-  Optional<Refusal> beforePromotion(Node candidate) throws FailoverLogException, InterruptedException {
-    if (!has(Hook.BEFORE_PROMOTION)) { return Optional.empty(); }
+  Optional<Refusal> beforePromotion(Node candidate)
+      throws FailoverLogException, InterruptedException {
+    if (!has(Hook.BEFORE_PROMOTION)) {
+      return Optional.empty();
+    }
     confirmLease(candidate);
-    return run(Hook.BEFORE_PROMOTION, Hook.values("new_primary", candidate)).map(error -> new Refusal(HookStatus.VETOED, error));
+    return run(Hook.BEFORE_PROMOTION, Hook.values("new_primary", candidate))
+        .map(error -> new Refusal(HookStatus.VETOED, error));
   }
 
   void afterPromotion(Node primary) throws FailoverLogException, InterruptedException {
-    if (has(Hook.AFTER_PROMOTION)) { run(Hook.AFTER_PROMOTION, Hook.values("new_primary", primary)); }
+    if (has(Hook.AFTER_PROMOTION)) {
+      run(Hook.AFTER_PROMOTION, Hook.values("new_primary", primary));
+    }
   }
 
   /** Sets an action that runs after the rollback, if an after-failure hook follows. */
-void beforeFailureHook(Runnable action) { beforeFailureHook = action; }
-
-void afterFailure(String rule) throws FailoverLogException, InterruptedException {
-    if (has(Hook.AFTER_FAILURE)) { beforeFailureHook.run(); run(Hook.AFTER_FAILURE, Map.of("rule", rule)); }
+  void beforeFailureHook(Runnable action) {
+    beforeFailureHook = action;
   }
 
-  private Optional<Refusal> fence(Node candidate, DataLoss loss) throws FailoverLogException, InterruptedException {
+  void afterFailure(String rule) throws FailoverLogException, InterruptedException {
+    if (has(Hook.AFTER_FAILURE)) {
+      beforeFailureHook.run();
+      run(Hook.AFTER_FAILURE, Map.of("rule", rule));
+    }
+  }
+
+  private Optional<Refusal> fence(Node candidate, DataLoss loss)
+      throws FailoverLogException, InterruptedException {
     confirmLease(candidate);
     Node primary = topology.fenceablePrimary().orElse(null);
-    Optional<String> error = primary == null
-        ? Optional.of("the fence command was not run, because the primary is in maintenance or was deleted")
-        : run(Hook.FENCE, Hook.values("node", primary));
+    Optional<String> error =
+        primary == null
+            ? Optional.of(
+                "the fence command was not run, because the primary is in maintenance or was deleted")
+            : run(Hook.FENCE, Hook.values("node", primary));
     fenced = error.isEmpty();
-    return error.flatMap(why -> DataLossEstimator.refused(loss, topology, topology.cluster().policy())
-        .map(unfenced -> new Refusal(FENCE_FAILED, why + "; " + unfenced.reason())));
+    return error.flatMap(why ->
+        DataLossEstimator.refused(loss, topology, topology.cluster().policy())
+            .map(unfenced -> new Refusal(FENCE_FAILED, why + "; " + unfenced.reason())));
   }
 
   /** Renews an existing intent, because an older instance could not read a new kind of step. */
@@ -120,35 +151,53 @@ void afterFailure(String rule) throws FailoverLogException, InterruptedException
     authorizer.confirm(FailoverStep.CUT, candidate);
   }
 
-  private Optional<String> run(Hook hook, Map<String, String> specific) throws FailoverLogException, InterruptedException {
+  private Optional<String> run(Hook hook, Map<String, String> specific)
+      throws FailoverLogException, InterruptedException {
     Map<String, String> values = new HashMap<>(specific);
     values.put("cluster", topology.cluster().name());
     values.put("operation", operation());
     values.put("incident", claim.incident().toString());
     values.put("term", Long.toString(claim.term()));
-    topology.cluster().node(topology.oldPrimary()).ifPresent(node -> values.putAll(Hook.values("old_primary", node)));
+    topology
+        .cluster()
+        .node(topology.oldPrimary())
+        .ifPresent(node -> values.putAll(Hook.values("old_primary", node)));
     AtomicBoolean leader = new AtomicBoolean(true);
-    Optional<String> error = advisor.hooks().run(hook, claim, values, () -> {
-      if (hook != Hook.AFTER_FAILURE) { fenceReturnedPrimary(); }
-      leader.set(advisor.isLeader());
-      return leader.get();
-    });
+    Optional<String> error =
+        advisor
+            .hooks()
+            .run(
+                hook,
+                claim,
+                values,
+                () -> {
+                  if (hook != Hook.AFTER_FAILURE) {
+                    fenceReturnedPrimary();
+                  }
+                  leader.set(advisor.isLeader());
+                  return leader.get();
+                });
     if (!leader.get()) {
-      throw new FailoverLogException(FailoverLogException.Kind.NOT_LEADING, "the " + hook.label() + " was canceled, because this instance is no longer the leader");
+      throw new FailoverLogException(
+          FailoverLogException.Kind.NOT_LEADING,
+          "the " + hook.label() + " was canceled, because this instance is no longer the leader");
     }
     return error;
   }
 
   /** A primary that returns during a slow command must not accept writes that would be lost. */
   private void fenceReturnedPrimary() {
-    if ((claim.target() == null || sqlFence.wasAttempted()) && advisor.isResponding(topology.oldPrimary())) {
+    if ((claim.target() == null || sqlFence.wasAttempted())
+        && advisor.isResponding(topology.oldPrimary())) {
       sqlFence.tryToFence();
       sqlFence.retryFor(SQL_FENCE_RETRY);
     }
   }
 
   private String operation() {
-    if (claim.target() != null) { return "switchover"; }
+    if (claim.target() != null) {
+      return "switchover";
+    }
     return topology.order() == null ? "failover" : "manual-failover";
   }
 }

@@ -72,9 +72,12 @@ public final class Switchover {
     List<Node> standbys = List.of();
     try {
       standbys = List.copyOf(failover.prepareDetach());
-// The hook runs while the primary still accepts writes, so it does not extend the outage.
-FailoverHooks.Refusal veto = standbys.contains(target) ? failover.hooks().beforePromotion(target).orElse(null) : null;
-if (veto != null) { return undo(veto.rule(), veto.reason()); }
+      // The hook runs while the primary still accepts writes, so it does not extend the outage.
+      FailoverHooks.Refusal veto =
+          standbys.contains(target) ? failover.hooks().beforePromotion(target).orElse(null) : null;
+      if (veto != null) {
+        return undo(veto.rule(), veto.reason());
+      }
       failover
           .authorizer()
           .recordIntent(
@@ -314,8 +317,8 @@ if (veto != null) { return undo(veto.rule(), veto.reason()); }
     }
     failover.authorizer().requireLastRecord();
     // The reported outage must not include the duration of the hook.
-failover.hooks().beforeFailureHook(() -> report.released(primary, reason));
-FailoverResult end = failover.rollBack(rule, reason);
+    failover.hooks().beforeFailureHook(() -> report.released(primary, reason));
+    FailoverResult end = failover.rollBack(rule, reason);
     if (end instanceof FailoverResult.Suspended suspended) {
       return new FailoverResult.Suspended(suspended.reason(), reason);
     }

@@ -237,7 +237,8 @@ final class ProtectionChecks {
               facts ->
                   facts.lost().outcome() == DecisionOutcome.FAIL_OVER
                           && facts.primary().isPresent()
-                          && !facts.snapshot().circumstances().hookStatus().hasFence() && facts.cluster().policy().onSilenceWithoutQuorum()
+                          && !facts.snapshot().circumstances().hookStatus().hasFence()
+                          && facts.cluster().policy().onSilenceWithoutQuorum()
                               == FailureResponse.ALERT
                       ? Stream.ofNullable(facts.lost().loss())
                           .flatMap(loss -> loss.splitBrainRisk().stream())

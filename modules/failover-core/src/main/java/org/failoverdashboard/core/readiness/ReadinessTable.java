@@ -32,7 +32,8 @@ public final class ReadinessTable {
               WriteChecks.ROWS,
               SwitchoverChecks.ROWS,
               RejoinChecks.ROWS,
-              ProtectionChecks.ROWS, HookChecks.ROWS,
+              ProtectionChecks.ROWS,
+              HookChecks.ROWS,
               MaintenanceChecks.ROWS)
           .flatMap(List::stream)
           .toList();

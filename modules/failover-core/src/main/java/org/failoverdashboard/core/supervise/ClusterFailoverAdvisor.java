@@ -1,7 +1,5 @@
 package org.failoverdashboard.core.supervise;
 
-import org.failoverdashboard.core.plan.HookRunner;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,11 +8,13 @@ import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.FailoverGuard;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Gives a running failover the current vetoes, leadership and node health of its cluster. */
 final class ClusterFailoverAdvisor implements FailoverAdvisor {
@@ -52,12 +52,22 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
         .findFirst();
   }
 
-  @Override public boolean isResponding(NodeId node) {
-return supervisorContext.watches().cluster(cluster).flatMap(seen -> seen.observations().node(node)).flatMap(NodeObservations::current).isPresent(); }
+  @Override
+  public boolean isResponding(NodeId node) {
+    return supervisorContext
+        .watches()
+        .cluster(cluster)
+        .flatMap(seen -> seen.observations().node(node))
+        .flatMap(NodeObservations::current)
+        .isPresent();
+  }
 
-@Override public HookRunner hooks() { return supervisorContext.hooks(); }
+  @Override
+  public HookRunner hooks() {
+    return supervisorContext.hooks();
+  }
 
-@Override
+  @Override
   public boolean isLeader() {
     return supervisorContext.leadership().leading();
   }

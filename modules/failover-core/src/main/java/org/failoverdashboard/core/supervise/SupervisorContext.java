@@ -1,12 +1,12 @@
 package org.failoverdashboard.core.supervise;
 
-import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverListener;
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
@@ -28,7 +28,8 @@ public record SupervisorContext(
     EventEmitter emitter,
     Time time,
     StepTimeouts patience,
-    PatroniClient patroni, HookRunner hooks,
+    PatroniClient patroni,
+    HookRunner hooks,
     ErrorListener errors) {
 
   /** Receives errors that the supervisor handles by retrying, so that their cause is not lost. */
@@ -64,7 +65,8 @@ public record SupervisorContext(
         emitter,
         time,
         patience,
-        PatroniClient.NONE, HookRunner.NONE,
+        PatroniClient.NONE,
+        HookRunner.NONE,
         ErrorListener.NONE);
   }
 

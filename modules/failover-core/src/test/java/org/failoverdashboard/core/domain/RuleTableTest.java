@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.domain;
 
-import org.failoverdashboard.core.api.HookStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -11,6 +10,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -23,9 +23,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests each failover rule, and which node it promotes or fences. */
 final class RuleTableTest {
   static Stream<Arguments> cases() {
-    return Stream.of( Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, TestCluster.silent("").maxLossBytes(1 << 20).hooks(new HookStatus(true, true, null, null, List.of()))),
-Arguments.of("silent-without-quorum", DecisionOutcome.REFUSE, TestCluster.silent("").maxLossBytes(1 << 20).hooks(new HookStatus(true, true, "failed", null, List.of()))),
-Arguments.of("hook-vetoed", DecisionOutcome.REFUSE, TestCluster.dead().hooks(new HookStatus(false, false, null, "failed", List.of()))),
+    return Stream.of(
+        Arguments.of(
+            "primary-dead",
+            DecisionOutcome.FAIL_OVER,
+            TestCluster.silent("")
+                .maxLossBytes(1 << 20)
+                .hooks(new HookStatus(true, true, null, null, List.of()))),
+        Arguments.of(
+            "silent-without-quorum",
+            DecisionOutcome.REFUSE,
+            TestCluster.silent("")
+                .maxLossBytes(1 << 20)
+                .hooks(new HookStatus(true, true, "failed", null, List.of()))),
+        Arguments.of(
+            "hook-vetoed",
+            DecisionOutcome.REFUSE,
+            TestCluster.dead().hooks(new HookStatus(false, false, null, "failed", List.of()))),
         Arguments.of("healthy", DecisionOutcome.NOTHING, TestCluster.healthy()),
         Arguments.of("degraded", DecisionOutcome.WATCH, TestCluster.healthy().refuses("gamma")),
         Arguments.of(

@@ -111,7 +111,12 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("gamma").down = true;
 
     assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOfSatisfying(FailoverResult.Suspended.class, end -> assertThat(end.reason()).contains("too few WAL positions").endsWith("; the former primary may be fenced and could not be unfenced"));
+        .isInstanceOfSatisfying(
+            FailoverResult.Suspended.class,
+            end ->
+                assertThat(end.reason())
+                    .contains("too few WAL positions")
+                    .endsWith("; the former primary may be fenced and could not be unfenced"));
     assertThat(world.log).contains("record [RESTORE, LIFT]");
   }
 

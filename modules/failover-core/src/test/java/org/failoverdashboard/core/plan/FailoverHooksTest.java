@@ -1,20 +1,21 @@
 package org.failoverdashboard.core.plan;
 
-import java.util.Set;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import java.util.function.BooleanSupplier;
-import org.failoverdashboard.core.TestCluster;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.EnumSet;
 import java.util.Map;
-import org.failoverdashboard.core.api.GuardVeto;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.inventory.Cluster;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.regions.api.hooks.Hook;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class FailoverHooksTest extends DeadPrimary {
 
@@ -24,18 +25,33 @@ class FailoverHooksTest extends DeadPrimary {
 
   private final class World extends FakeWorld implements HookRunner {
 
-    World() { super(isolated); }
+    World() {
+      super(isolated);
+    }
 
-    @Override public HookRunner hooks() { return this; }
+    @Override
+    public HookRunner hooks() {
+      return this;
+    }
 
-    @Override public boolean isResponding(NodeId node) { return !server("alpha").down && !server("alpha").silent; }
+    @Override
+    public boolean isResponding(NodeId node) {
+      return !server("alpha").down && !server("alpha").silent;
+    }
 
-    @Override public boolean has(Hook hook, Cluster of) { return true; }
+    @Override
+    public boolean has(Hook hook, Cluster of) {
+      return true;
+    }
 
-    @Override public Optional<String> run(Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) {
+    @Override
+    public Optional<String> run(
+        Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) {
       call(hook.name());
       assertThat(values.keySet()).containsAll(hook.placeholders());
-      return proceed.getAsBoolean() && !failing.contains(hook) ? Optional.empty() : Optional.of("failed");
+      return proceed.getAsBoolean() && !failing.contains(hook)
+          ? Optional.empty()
+          : Optional.of("failed");
     }
   }
 
@@ -43,28 +59,41 @@ class FailoverHooksTest extends DeadPrimary {
     return failover(of, hooked).resume(hooked.progress(claim(of)));
   }
 
-  @Test void fencesBeforeThePromotionAndIgnoresAFailureAfterIt() throws InterruptedException {
+  @Test
+  void fencesBeforeThePromotionAndIgnoresAFailureAfterIt() throws InterruptedException {
     failing.add(Hook.AFTER_PROMOTION);
 
     run(isolated);
 
-    assertThat(hooked.log).containsSubsequence("BEFORE_PROMOTION", "FENCE", "promote beta", "published beta", "AFTER_PROMOTION", "record COMPLETED").doesNotContain("AFTER_FAILURE");
+    assertThat(hooked.log)
+        .containsSubsequence(
+            "BEFORE_PROMOTION",
+            "FENCE",
+            "promote beta",
+            "published beta",
+            "AFTER_PROMOTION",
+            "record COMPLETED")
+        .doesNotContain("AFTER_FAILURE");
   }
 
   @ParameterizedTest
   @CsvSource({"FENCE, fence-failed", "BEFORE_PROMOTION, hook-vetoed"})
-  void aFailureEndsTheFailoverOfAnUnresponsivePrimary(Hook hook, String rule) throws InterruptedException {
+  void aFailureEndsTheFailoverOfAnUnresponsivePrimary(Hook hook, String rule)
+      throws InterruptedException {
     hooked.server("alpha").down = false;
     hooked.server("alpha").silent = true;
     failing.add(hook);
 
-    assertThat(run(isolated)).isInstanceOfSatisfying(FailoverResult.Abandoned.class, end -> assertThat(end.rule()).isEqualTo(rule));
+    assertThat(run(isolated))
+        .isInstanceOfSatisfying(
+            FailoverResult.Abandoned.class, end -> assertThat(end.rule()).isEqualTo(rule));
     assertThat(hooked.promotions).isEmpty();
     assertThat(hooked.log).containsSubsequence("restore beta", "AFTER_FAILURE", "record ABANDONED");
     assertThat(hooked.log.contains("FENCE")).isEqualTo(hook == Hook.FENCE);
   }
 
-  @Test void aCrashedPrimaryIsReplacedEvenIfTheFenceFails() throws InterruptedException {
+  @Test
+  void aCrashedPrimaryIsReplacedEvenIfTheFenceFails() throws InterruptedException {
     failing.add(Hook.FENCE);
 
     run(TestCluster.dead("").maxLossBytes(1 << 20));
@@ -72,13 +101,15 @@ class FailoverHooksTest extends DeadPrimary {
     assertThat(hooked.log).containsSubsequence("FENCE", "record COMPLETED");
   }
 
-  @Test void aSynchronousQuorumNeedsNoFenceCommand() throws InterruptedException {
+  @Test
+  void aSynchronousQuorumNeedsNoFenceCommand() throws InterruptedException {
     run(cluster.mayLive());
 
     assertThat(hooked.log).contains("record COMPLETED").doesNotContain("FENCE");
   }
 
-  @Test void theDataLossLimitStillApplies() throws InterruptedException {
+  @Test
+  void theDataLossLimitStillApplies() throws InterruptedException {
     run(isolated.maxLossBytes(0));
 
     assertThat(hooked.log).contains("record ABANDONED").doesNotContain("FENCE");
@@ -87,13 +118,15 @@ class FailoverHooksTest extends DeadPrimary {
   @ParameterizedTest
   @EnumSource(names = {"BEFORE_PROMOTION", "FENCE"})
   void aPauseDuringACommandPreventsThePromotion(Hook hook) throws InterruptedException {
-    hooked.onCall(hook.name(), () -> hooked.objection = new GuardVeto("paused", "paused", "resume"));
+    hooked.onCall(
+        hook.name(), () -> hooked.objection = new GuardVeto("paused", "paused", "resume"));
 
     assertThat(run(isolated)).isEqualTo(new FailoverResult.Abandoned("vetoed", "paused"));
     assertThat(hooked.log.contains("FENCE")).isEqualTo(hook == Hook.FENCE);
   }
 
-  @Test void aReturningPrimaryIsReadOnlyUntilTheRollback() throws InterruptedException {
+  @Test
+  void aReturningPrimaryIsReadOnlyUntilTheRollback() throws InterruptedException {
     hooked.onCall("FENCE", () -> hooked.server("alpha").down = false);
     failing.add(Hook.FENCE);
 
@@ -105,7 +138,8 @@ class FailoverHooksTest extends DeadPrimary {
 
   @ParameterizedTest
   @CsvSource({"BEFORE_PROMOTION, 1", "FENCE, 2", "AFTER_PROMOTION, 1"})
-  void theNextLeaderRepeatsAnInterruptedCommand(String hook, int fences) throws InterruptedException {
+  void theNextLeaderRepeatsAnInterruptedCommand(String hook, int fences)
+      throws InterruptedException {
     hooked.onCall(hook, () -> hooked.leading = false);
     assertThat(run(isolated)).isInstanceOf(FailoverResult.Suspended.class);
     hooked.leading = true;
@@ -116,11 +150,14 @@ class FailoverHooksTest extends DeadPrimary {
     assertThat(hooked.promotions).containsExactly("beta");
   }
 
-  @Test void aReplacementCandidateNeedsItsOwnApproval() throws InterruptedException {
+  @Test
+  void aReplacementCandidateNeedsItsOwnApproval() throws InterruptedException {
     hooked.server("beta").heldUp = true;
 
     run(isolated);
 
-    assertThat(hooked.log).containsSubsequence("promote beta", "BEFORE_PROMOTION", "promote gamma").containsOnlyOnce("FENCE");
+    assertThat(hooked.log)
+        .containsSubsequence("promote beta", "BEFORE_PROMOTION", "promote gamma")
+        .containsOnlyOnce("FENCE");
   }
 }

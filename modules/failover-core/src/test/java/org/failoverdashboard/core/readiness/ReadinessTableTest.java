@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.readiness;
 
-import org.failoverdashboard.core.api.HookStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Readiness;
@@ -75,8 +75,19 @@ class ReadinessTableTest {
 
   private static Stream<Case> cases() {
     return Stream.of(
-        new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"), new Case(_ -> new Answers(TestCluster.healthy().hooks(new HookStatus(true, false, null, null, List.of()))), "fence-untested"),
-new Case(_ -> new Answers(TestCluster.healthy().hooks(new HookStatus(true, true, null, null, List.of("the test failed")))), "command-failed"),
+        new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"),
+        new Case(
+            _ ->
+                new Answers(
+                    TestCluster.healthy()
+                        .hooks(new HookStatus(true, false, null, null, List.of()))),
+            "fence-untested"),
+        new Case(
+            _ ->
+                new Answers(
+                    TestCluster.healthy()
+                        .hooks(new HookStatus(true, true, null, null, List.of("the test failed")))),
+            "command-failed"),
         new Case(it -> it.lacks("promote", "set-primary-conninfo"), "watched-only"),
         new Case(
             it -> it.says("gamma", Kind.MANAGER, "repmgrd", "its sessions are there", "repmgr"),

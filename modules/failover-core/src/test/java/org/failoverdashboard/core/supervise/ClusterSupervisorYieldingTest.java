@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise;
 
-import org.failoverdashboard.core.plan.HookRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -10,6 +9,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
@@ -82,7 +82,8 @@ class ClusterSupervisorYieldingTest {
                 room,
                 StepTimeouts.DEFAULT,
                 new UnconfiguredPatroni(),
-                HookRunner.NONE, SupervisorContext.ErrorListener.NONE));
+                HookRunner.NONE,
+                SupervisorContext.ErrorListener.NONE));
     supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);

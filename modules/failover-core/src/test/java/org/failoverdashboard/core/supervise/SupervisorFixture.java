@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise;
 
-import org.failoverdashboard.core.plan.HookRunner;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
@@ -23,6 +22,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
@@ -169,7 +169,8 @@ public final class SupervisorFixture
         emitter,
         this,
         StepTimeouts.DEFAULT,
-        PatroniClient.NONE, HookRunner.NONE,
+        PatroniClient.NONE,
+        HookRunner.NONE,
         (action, error) -> errors.add(action + ": " + error.getMessage()));
   }
 

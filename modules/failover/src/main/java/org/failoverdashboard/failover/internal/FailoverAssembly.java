@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.regions.api.hooks.HookSettings;
-import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import java.lang.System.Logger;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,6 +42,7 @@ import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
+import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
@@ -81,6 +80,7 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -139,7 +139,8 @@ public final class FailoverAssembly {
       SecretCipher sealer,
       SwitchoverPermission authority,
       Optional<String> rejoinCommand,
-      Duration rejoinLimit, HookSettings hooks,
+      Duration rejoinLimit,
+      HookSettings hooks,
       Consumer<DomainEvent> listeners,
       ThreadFactory threads,
       IdGenerator ids,
@@ -182,7 +183,8 @@ public final class FailoverAssembly {
   private final DefaultRegionMoveService moves;
   private final RegionMoveExecutor regionMoveExecutor;
   private final DefaultSwitchoverScheduler appointments;
-  private final ConfiguredHooks hooks; private final RateLimitedErrorLog errors;
+  private final ConfiguredHooks hooks;
+  private final RateLimitedErrorLog errors;
   private final PeriodicJobRunner jobs;
 
   public FailoverAssembly(FailoverDependencies given) {
@@ -218,9 +220,16 @@ public final class FailoverAssembly {
     this.snapshotFactory =
         new SnapshotFactory(
             given.watches(), given.control(), lease, jdbcVoteStore, brake, given.time());
-    this.hooks = new ConfiguredHooks(given.hooks(), given.database(), given.watches(), emitter, given.threads(), given.time());
-snapshotFactory.useHookStatus(hooks::status);
-this.ownershipStore = new OwnershipStore(given.database(), given.events());
+    this.hooks =
+        new ConfiguredHooks(
+            given.hooks(),
+            given.database(),
+            given.watches(),
+            emitter,
+            given.threads(),
+            given.time());
+    snapshotFactory.useHookStatus(hooks::status);
+    this.ownershipStore = new OwnershipStore(given.database(), given.events());
     this.patroni = new PatroniRestClient(given.inventory());
     OwnershipMarkerWriter markerWriter =
         new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
@@ -330,7 +339,8 @@ this.ownershipStore = new OwnershipStore(given.database(), given.events());
                 new Job("read the pending operations", supervisorRegistry::dispatchOperations),
                 new Job("rejoin former primaries", rejoinCoordinator::reconcile),
                 new Job("switch back after drills", drillSwitchback::submitDue),
-                new Job("check the fence command and hooks", () -> hooks.refresh(readiness)), new Job("expire approval requests", approvals::expire),
+                new Job("check the fence command and hooks", () -> hooks.refresh(readiness)),
+                new Job("expire approval requests", approvals::expire),
                 new Job("read the ownership records", ownershipStore::read)),
             errors,
             given.control()::reportUnavailable);
@@ -391,7 +401,8 @@ this.ownershipStore = new OwnershipStore(given.database(), given.events());
         emitter,
         given.time(),
         StepTimeouts.DEFAULT,
-        patroni, hooks,
+        patroni,
+        hooks,
         (action, error) -> errors.failed(action, nameOf(cluster), error));
   }
 
@@ -531,7 +542,8 @@ this.ownershipStore = new OwnershipStore(given.database(), given.events());
 
   /** Waits for running failovers, stops the supervisors and releases the leader lease. */
   public void stop() {
-    supervisorRegistry.stopDispatching(); hooks.stop();
+    supervisorRegistry.stopDispatching();
+    hooks.stop();
     try {
       awaitEnds();
     } catch (InterruptedException now) {

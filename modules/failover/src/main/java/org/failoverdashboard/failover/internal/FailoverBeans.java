@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.regions.api.hooks.HookSettings;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -35,6 +34,7 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /** Produces the failover module's CDI beans. */
@@ -78,8 +78,9 @@ class FailoverBeans {
                 switchoverPermission,
                 rejoinCommand,
                 rejoinLimit,
-// The launcher merges all settings into the environment. Their names vary by cluster.
-new HookSettings(System.getenv()),
+                // The launcher merges all settings into the environment. Their names vary by
+                // cluster.
+                new HookSettings(System.getenv()),
                 new DrillMarker(simulationService::running, events::fire),
                 threads,
                 idGenerator,

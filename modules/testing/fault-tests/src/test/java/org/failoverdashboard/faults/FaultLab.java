@@ -54,7 +54,8 @@ final class FaultLab implements AutoCloseable {
   final LabWriter writer;
   final SplitBrainDetector splitBrainDetector;
   final boolean synchronous;
-  private final Policy policy; private final Map<String, String> hooks;
+  private final Policy policy;
+  private final Map<String, String> hooks;
   private final RedisServer redis;
   private final FaultProxy redisProxy;
   private final @Nullable RejoinTarget rejoinTarget;
@@ -64,7 +65,8 @@ final class FaultLab implements AutoCloseable {
 
   private FaultLab(Plan plan, Path directory) throws SQLException {
     this.directory = directory;
-    this.policy = plan.policy; this.hooks = plan.hooks;
+    this.policy = plan.policy;
+    this.hooks = plan.hooks;
     this.synchronous = plan.synchronous;
     this.redis =
         new RedisServer(
@@ -100,7 +102,8 @@ final class FaultLab implements AutoCloseable {
     private List<String> nodes = List.of("eu", "us", "ap");
     private List<String> observers = List.of("one", "two", "three");
     private Map<String, String> parameters = Map.of();
-    private boolean rejoins; private Map<String, String> hooks = Map.of();
+    private boolean rejoins;
+    private Map<String, String> hooks = Map.of();
 
     /** No time has to pass between two tests. */
     private Policy policy = Policies.quick();
@@ -125,9 +128,12 @@ final class FaultLab implements AutoCloseable {
       return this;
     }
 
-    Plan hooks(Map<String, String> settings) { hooks = settings; return this; }
+    Plan hooks(Map<String, String> settings) {
+      hooks = settings;
+      return this;
+    }
 
-Plan parameters(Map<String, String> more) {
+    Plan parameters(Map<String, String> more) {
       parameters = more;
       return this;
     }
@@ -165,7 +171,8 @@ Plan parameters(Map<String, String> more) {
         network.addresses(),
         cluster.observer(),
         Optional.of("redis://:s3cret@" + redisProxy.address()),
-        Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand), hooks);
+        Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand),
+        hooks);
   }
 
   /** One more observer; it is there until the lab ends. */

@@ -1,6 +1,5 @@
 package org.failoverdashboard.faults;
 
-import org.failoverdashboard.regions.api.hooks.HookSettings;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,6 +27,7 @@ import org.failoverdashboard.monitoring.domain.StateChangeEvents;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,8 @@ final class LabInstance implements AutoCloseable {
                 new PlaintextCipher(),
                 (_, _) -> true,
                 settings.rejoinCommand(),
-                Duration.ofMinutes(2), new HookSettings(settings.hooks()),
+                Duration.ofMinutes(2),
+                new HookSettings(settings.hooks()),
                 listener,
                 threads,
                 idGenerator,

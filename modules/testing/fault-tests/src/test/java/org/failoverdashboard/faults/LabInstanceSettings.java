@@ -28,10 +28,19 @@ record LabInstanceSettings(
     Map<String, HostPort> nodes,
     Credentials signIn,
     Optional<String> redis,
-    Optional<String> rejoinCommand, Map<String, String> hooks) {
+    Optional<String> rejoinCommand,
+    Map<String, String> hooks) {
   private static final String NODE = "node.";
 
-LabInstanceSettings(String name, HostPort control, Map<String, HostPort> nodes, Credentials signIn, Optional<String> redis, Optional<String> rejoinCommand) { this(name, control, nodes, signIn, redis, rejoinCommand, Map.of()); }
+  LabInstanceSettings(
+      String name,
+      HostPort control,
+      Map<String, HostPort> nodes,
+      Credentials signIn,
+      Optional<String> redis,
+      Optional<String> rejoinCommand) {
+    this(name, control, nodes, signIn, redis, rejoinCommand, Map.of());
+  }
 
   /** For a process of its own. */
   void write(Path file) {

@@ -1,7 +1,5 @@
 package org.failoverdashboard.core.supervise.fleet;
 
-import org.failoverdashboard.core.api.HookStatus;
-import java.util.function.Function;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
@@ -11,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,6 +18,7 @@ import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -63,7 +63,7 @@ public final class SnapshotFactory {
   private final Map<NodeId, Long> workedOn = new ConcurrentHashMap<>();
 
   private volatile Function<Cluster, @Nullable HookStatus> hookStatus = _ -> null;
-private volatile Set<String> closed = Set.of();
+  private volatile Set<String> closed = Set.of();
   private volatile List<KnownInstance> watchers = List.of();
 
   public SnapshotFactory(
@@ -83,8 +83,10 @@ private volatile Set<String> closed = Set.of();
     this.startedNanos = time.nanoTime();
   }
 
-/** Sets the source of each cluster's hook status. It must not perform I/O. */
-public void useHookStatus(Function<Cluster, @Nullable HookStatus> source) { hookStatus = source; }
+  /** Sets the source of each cluster's hook status. It must not perform I/O. */
+  public void useHookStatus(Function<Cluster, @Nullable HookStatus> source) {
+    hookStatus = source;
+  }
 
   /** Notes a failed fencing attempt, so that other decisions proceed until the retry. */
   public void notFenced(NodeId node, String why) {
@@ -351,7 +353,8 @@ public void useHookStatus(Function<Cluster, @Nullable HookStatus> source) { hook
         cachedFleetView == null ? null : cachedFleetView.storm(),
         null,
         unfenced(seen.observations().cluster()),
-        cachedFleetView == null ? null : voterCount(seen, () -> cachedFleetView), hookStatus.apply(seen.observations().cluster()));
+        cachedFleetView == null ? null : voterCount(seen, () -> cachedFleetView),
+        hookStatus.apply(seen.observations().cluster()));
   }
 
   private @Nullable Duration sinceLastFailover(ClusterId cluster) {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise.orders;
 
-import org.failoverdashboard.core.plan.HookRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -14,6 +13,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
@@ -84,7 +84,8 @@ class PatroniOperationRunnerTest implements PatroniClient {
             time,
             StepTimeouts.DEFAULT,
             this,
-            HookRunner.NONE, SupervisorContext.ErrorListener.NONE);
+            HookRunner.NONE,
+            SupervisorContext.ErrorListener.NONE);
     return room.supervisor(supervisorContext);
   }
 

@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise.orders;
 
-import org.failoverdashboard.core.plan.HookRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -17,6 +16,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
+import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.SupervisorContext;
@@ -154,7 +154,8 @@ abstract class TwoClusters implements PatroniClient {
             time,
             StepTimeouts.DEFAULT,
             this,
-            HookRunner.NONE, SupervisorContext.ErrorListener.NONE);
+            HookRunner.NONE,
+            SupervisorContext.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
     ClusterSupervisor supervisor = room.supervisor(supervisorContext);
     supervisor.submit(

@@ -1,30 +1,30 @@
 package org.failoverdashboard.failover.internal.hooks;
 
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.sql.SQLException;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.regions.api.hooks.Hook;
-import org.failoverdashboard.core.plan.FailoverClaim;
-import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.failover.api.ReadinessService;
-import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.hooks.HookSettings;
-import java.util.concurrent.ThreadFactory;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.core.api.HookStatus;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import java.util.Optional;
-import java.util.HashMap;
-import org.failoverdashboard.core.plan.HookRunner;
-import java.util.stream.Stream;
-import java.util.List;
-import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.HookStatus;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.HookRunner;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the commands of this instance's settings and reports their results. */
 public final class ConfiguredHooks implements HookRunner {
@@ -39,7 +39,13 @@ public final class ConfiguredHooks implements HookRunner {
   private final Time time;
   private final Set<String> reportedUnused = ConcurrentHashMap.newKeySet();
 
-  public ConfiguredHooks(HookSettings settings, DataSource database, MonitoringService monitoring, EventEmitter emitter, ThreadFactory threads, Time time) {
+  public ConfiguredHooks(
+      HookSettings settings,
+      DataSource database,
+      MonitoringService monitoring,
+      EventEmitter emitter,
+      ThreadFactory threads,
+      Time time) {
     this.settings = settings;
     this.failures = new HookFailureStore(database);
     this.tester = new FenceTester(settings, threads, time);
@@ -48,57 +54,103 @@ public final class ConfiguredHooks implements HookRunner {
     this.time = time;
   }
 
-  @Override public boolean has(Hook hook, Cluster cluster) { return settings.has(hook, cluster.name()); }
+  @Override
+  public boolean has(Hook hook, Cluster cluster) {
+    return settings.has(hook, cluster.name());
+  }
 
-  @Override public Optional<String> run(Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) throws InterruptedException {
+  @Override
+  public Optional<String> run(
+      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed)
+      throws InterruptedException {
     String cluster = claim.electorate().cluster().name();
     Actor instance = Actor.observer(monitoring.instanceName());
     List<String> arguments = settings.arguments(hook, cluster, values);
     // The arguments are not recorded, because they may contain credentials.
-    Map<String, Object> started = Map.of("hook", hook.name(), "executable", arguments.getFirst(), "term", claim.term());
-    emitter.write(cluster, "failover.command_started", instance, claim.incident(), "starting the " + hook.label(), started);
+    Map<String, Object> started =
+        Map.of("hook", hook.name(), "executable", arguments.getFirst(), "term", claim.term());
+    emitter.write(
+        cluster,
+        "failover.command_started",
+        instance,
+        claim.incident(),
+        "starting the " + hook.label(),
+        started);
 
-    HookProcess.Result result = HookProcess.run(arguments, settings.timeout(hook, cluster), proceed, time);
+    HookProcess.Result result =
+        HookProcess.run(arguments, settings.timeout(hook, cluster), proceed, time);
 
     String summary = "the " + hook.label() + " " + result.summary();
     Map<String, Object> finished = new HashMap<>(started);
     finished.put("duration_ms", result.duration().toMillis());
     finished.put("output", result.output());
-    if (result.exitCode() != null) { finished.put("exit_code", result.exitCode()); }
-    emitter.write(cluster, "failover.command_finished", instance, claim.incident(), summary, finished);
+    if (result.exitCode() != null) {
+      finished.put("exit_code", result.exitCode());
+    }
+    emitter.write(
+        cluster, "failover.command_finished", instance, claim.incident(), summary, finished);
     String error = result.succeeded() ? null : summary;
     try {
-      if (!result.outcome().equals(HookProcess.CANCELED)) { failures.write(claim.id(), hook, error); }
+      if (!result.outcome().equals(HookProcess.CANCELED)) {
+        failures.write(claim.id(), hook, error);
+      }
     } catch (SQLException failed) {
-      LOG.log(Level.WARNING, "Cannot store the result of the " + hook.label() + " of " + cluster, failed);
+      LOG.log(
+          Level.WARNING,
+          "Cannot store the result of the " + hook.label() + " of " + cluster,
+          failed);
     }
     return Optional.ofNullable(error);
   }
 
   /** Returns the cached status; null if no command is configured. */
   public @Nullable HookStatus status(Cluster cluster) {
-    if (settings.isEmpty()) { return null; }
-    Stream<String> failed = failures.of(cluster.id()).stream().filter(failure -> !failure.blocked()).map(HookFailureStore.Failure::message);
-    return new HookStatus(has(Hook.FENCE, cluster), has(Hook.FENCE_TEST, cluster), blocking(Hook.FENCE, cluster), blocking(Hook.BEFORE_PROMOTION, cluster), Stream.concat(failed, tester.errors(cluster)).toList());
+    if (settings.isEmpty()) {
+      return null;
+    }
+    Stream<String> failed =
+        failures.of(cluster.id()).stream()
+            .filter(failure -> !failure.blocked())
+            .map(HookFailureStore.Failure::message);
+    return new HookStatus(
+        has(Hook.FENCE, cluster),
+        has(Hook.FENCE_TEST, cluster),
+        blocking(Hook.FENCE, cluster),
+        blocking(Hook.BEFORE_PROMOTION, cluster),
+        Stream.concat(failed, tester.errors(cluster)).toList());
   }
 
   private @Nullable String blocking(Hook hook, Cluster cluster) {
-    return failures.of(cluster.id()).stream().filter(failure -> failure.blocked() && failure.hook().equals(hook.name())).map(HookFailureStore.Failure::message).findFirst().orElse(null);
+    return failures.of(cluster.id()).stream()
+        .filter(failure -> failure.blocked() && failure.hook().equals(hook.name()))
+        .map(HookFailureStore.Failure::message)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Starts the due fence tests and reads the failures of all instances. */
   public void refresh(ReadinessService readiness) throws SQLException {
-    if (settings.isEmpty()) { return; }
-    List<Cluster> clusters = monitoring.all().stream().map(seen -> seen.observations().cluster()).toList();
+    if (settings.isEmpty()) {
+      return;
+    }
+    List<Cluster> clusters =
+        monitoring.all().stream().map(seen -> seen.observations().cluster()).toList();
     for (String name : settings.unused(clusters.stream().map(Cluster::name).toList())) {
       if (!clusters.isEmpty() && reportedUnused.add(name)) {
-        LOG.log(Level.WARNING, name + " matches no cluster and is ignored. Check the cluster name.");
+        LOG.log(
+            Level.WARNING, name + " matches no cluster and is ignored. Check the cluster name.");
       }
     }
-    tester.startDue(clusters.stream().filter(cluster -> readiness.latest(cluster.id()).filter(it -> !it.watchedOnly()).isPresent()).toList());
+    tester.startDue(
+        clusters.stream()
+            .filter(cluster ->
+                readiness.latest(cluster.id()).filter(it -> !it.watchedOnly()).isPresent())
+            .toList());
     failures.refresh();
   }
 
   /** Cancels the running fence tests. */
-  public void stop() { tester.stop(); }
+  public void stop() {
+    tester.stop();
+  }
 }

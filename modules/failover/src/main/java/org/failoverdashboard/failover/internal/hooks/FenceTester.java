@@ -1,20 +1,20 @@
 package org.failoverdashboard.failover.internal.hooks;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.hooks.Hook;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ThreadFactory;
-import java.util.Map;
-import java.util.stream.Collectors;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import java.util.HashMap;
-import java.util.stream.Stream;
-import java.util.List;
-import org.failoverdashboard.regions.api.hooks.Hook;
-import java.time.Duration;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs the fence test command in the background, on every instance, because any may lead. */
 final class FenceTester {
@@ -47,7 +47,10 @@ final class FenceTester {
     long now = time.nanoTime();
     targets.stream()
         .filter(target -> !running.contains(target))
-        .map(target -> Map.entry(target, outcomes.computeIfAbsent(target, _ -> new Outcome(now, null)).dueNanos() - now))
+        .map(target ->
+            Map.entry(
+                target,
+                outcomes.computeIfAbsent(target, _ -> new Outcome(now, null)).dueNanos() - now))
         .filter(wait -> wait.getValue() <= 0)
         .sorted(Map.Entry.comparingByValue())
         .limit(Math.max(0, CONCURRENCY - running.size()))
@@ -55,14 +58,20 @@ final class FenceTester {
   }
 
   Stream<String> errors(Cluster cluster) {
-    return targets(cluster).flatMap(target -> Stream.ofNullable(outcomes.get(target))).flatMap(outcome -> Stream.ofNullable(outcome.error()));
+    return targets(cluster)
+        .flatMap(target -> Stream.ofNullable(outcomes.get(target)))
+        .flatMap(outcome -> Stream.ofNullable(outcome.error()));
   }
 
-  void stop() { stopped = true; }
+  void stop() {
+    stopped = true;
+  }
 
   private Stream<Target> targets(Cluster cluster) {
     return cluster.nodes().size() > 1 && settings.has(Hook.FENCE_TEST, cluster.name())
-        ? cluster.nodes().stream().filter(node -> !node.maintenance()).map(node -> new Target(cluster.name(), node))
+        ? cluster.nodes().stream()
+            .filter(node -> !node.maintenance())
+            .map(node -> new Target(cluster.name(), node))
         : Stream.empty();
   }
 
@@ -77,10 +86,19 @@ final class FenceTester {
     Map<String, String> values = new HashMap<>(Hook.values("node", target.node()));
     values.put("cluster", target.cluster());
     try {
-      HookProcess.Result result = HookProcess.run(settings.arguments(Hook.FENCE_TEST, target.cluster(), values), settings.timeout(Hook.FENCE_TEST, target.cluster()), () -> !stopped, time);
-      outcomes.put(target, result.succeeded()
-          ? new Outcome(time.nanoTime() + AFTER_SUCCESS.toNanos(), null)
-          : new Outcome(time.nanoTime() + AFTER_FAILURE.toNanos(), "the fence test command for " + target.node().name() + " " + result.summary()));
+      HookProcess.Result result =
+          HookProcess.run(
+              settings.arguments(Hook.FENCE_TEST, target.cluster(), values),
+              settings.timeout(Hook.FENCE_TEST, target.cluster()),
+              () -> !stopped,
+              time);
+      outcomes.put(
+          target,
+          result.succeeded()
+              ? new Outcome(time.nanoTime() + AFTER_SUCCESS.toNanos(), null)
+              : new Outcome(
+                  time.nanoTime() + AFTER_FAILURE.toNanos(),
+                  "the fence test command for " + target.node().name() + " " + result.summary()));
     } catch (InterruptedException shutdown) {
       Thread.currentThread().interrupt();
     } finally {

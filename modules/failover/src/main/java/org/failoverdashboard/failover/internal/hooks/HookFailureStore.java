@@ -1,20 +1,21 @@
 package org.failoverdashboard.failover.internal.hooks;
 
-import javax.sql.DataSource;
-import java.util.List;
-import org.failoverdashboard.regions.api.hooks.Hook;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.common.postgres.Sql;
 import java.sql.SQLException;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 /** Shares the command failures of each cluster's latest operation between instances. */
 final class HookFailureStore {
 
-  private static final String WRITE = """
+  private static final String WRITE =
+      """
       update failover
       set hook_failures = jsonb_strip_nulls(
             coalesce(hook_failures, '{}') || jsonb_build_object(?::text, ?::text))
@@ -22,7 +23,8 @@ final class HookFailureStore {
       """;
 
   /** The minute before a retry leaves an operator time to request a manual failover. */
-  private static final String READ = """
+  private static final String READ =
+      """
       select cluster.id, failure.key, failure.value, blocked
       from cluster
         join failover on failover.cluster_id = cluster.id and failover.term = cluster.term,
@@ -34,23 +36,41 @@ final class HookFailureStore {
       order by failure.key
       """;
 
-  /** @param blocked whether the failure ended a failover that is now waiting for its retry */
+  /**
+   * @param blocked whether the failure ended a failover that is now waiting for its retry
+   */
   record Failure(ClusterId cluster, String hook, String message, boolean blocked) {}
 
   private final DataSource database;
   private volatile Map<ClusterId, List<Failure>> recent = Map.of();
 
-  HookFailureStore(DataSource database) { this.database = database; }
+  HookFailureStore(DataSource database) {
+    this.database = database;
+  }
 
-  /** @param error null clears the failure of an earlier attempt */
+  /**
+   * @param error null clears the failure of an earlier attempt
+   */
   void write(UUID failover, Hook hook, @Nullable String error) throws SQLException {
     Sql.update(database, WRITE, hook.name(), error, failover);
   }
 
   void refresh() throws SQLException {
-    recent = Sql.list(database, READ, row -> new Failure(new ClusterId(row.getObject(1, UUID.class)), row.getString(2), row.getString(3), row.getBoolean(4)))
-        .stream().collect(Collectors.groupingBy(Failure::cluster));
+    recent =
+        Sql.list(
+                database,
+                READ,
+                row ->
+                    new Failure(
+                        new ClusterId(row.getObject(1, UUID.class)),
+                        row.getString(2),
+                        row.getString(3),
+                        row.getBoolean(4)))
+            .stream()
+            .collect(Collectors.groupingBy(Failure::cluster));
   }
 
-  List<Failure> of(ClusterId cluster) { return recent.getOrDefault(cluster, List.of()); }
+  List<Failure> of(ClusterId cluster) {
+    return recent.getOrDefault(cluster, List.of());
+  }
 }

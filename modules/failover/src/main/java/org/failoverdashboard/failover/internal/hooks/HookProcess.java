@@ -1,16 +1,16 @@
 package org.failoverdashboard.failover.internal.hooks;
 
-import org.failoverdashboard.common.time.Time;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
-import java.util.stream.Stream;
 import java.util.List;
-import org.failoverdashboard.common.text.UnitFormat;
 import java.util.function.BooleanSupplier;
-import java.io.InputStream;
-import java.io.IOException;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.common.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a command without a shell, with a timeout and bounded output. */
 final class HookProcess {
@@ -20,7 +20,7 @@ final class HookProcess {
 
   static final String CANCELED = "was canceled";
 
-private static final int SUMMARY_CHARACTERS = 200;
+  private static final int SUMMARY_CHARACTERS = 200;
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration KILL_AFTER = Duration.ofSeconds(1);
 
@@ -30,13 +30,17 @@ private static final int SUMMARY_CHARACTERS = 200;
    */
   record Result(@Nullable Integer exitCode, String outcome, Duration duration, String output) {
 
-    boolean succeeded() { return exitCode != null && exitCode == 0; }
+    boolean succeeded() {
+      return exitCode != null && exitCode == 0;
+    }
 
     /** Returns the outcome, and the last output line of a failure. */
     String summary() {
       String line = output.substring(output.lastIndexOf('\n') + 1);
       int length = Math.min(SUMMARY_CHARACTERS, line.codePointCount(0, line.length()));
-      return succeeded() || line.isEmpty() ? outcome : outcome + ": " + line.substring(0, line.offsetByCodePoints(0, length));
+      return succeeded() || line.isEmpty()
+          ? outcome
+          : outcome + ": " + line.substring(0, line.offsetByCodePoints(0, length));
     }
   }
 
@@ -49,25 +53,36 @@ private static final int SUMMARY_CHARACTERS = 200;
     this.startedNanos = time.nanoTime();
   }
 
-  /** @param proceed polled before and during the command; false cancels it */
-  static Result run(List<String> arguments, Duration timeout, BooleanSupplier proceed, Time time) throws InterruptedException {
+  /**
+   * @param proceed polled before and during the command; false cancels it
+   */
+  static Result run(List<String> arguments, Duration timeout, BooleanSupplier proceed, Time time)
+      throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
     // The settings include passwords and keys, and the output is shown to users.
-    builder.environment().keySet().removeIf(name -> name.startsWith("FAILOVER_") || name.startsWith("OTEL_"));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("FAILOVER_") || name.startsWith("OTEL_"));
     HookProcess run = new HookProcess(time);
     try {
-      return proceed.getAsBoolean() ? run.await(builder.start(), timeout, proceed) : run.result(null, CANCELED);
+      return proceed.getAsBoolean()
+          ? run.await(builder.start(), timeout, proceed)
+          : run.result(null, CANCELED);
     } catch (IOException failed) {
       return run.result(null, "could not be run: " + failed.getMessage());
     }
   }
 
-  private Result await(Process process, Duration timeout, BooleanSupplier proceed) throws IOException, InterruptedException {
+  private Result await(Process process, Duration timeout, BooleanSupplier proceed)
+      throws IOException, InterruptedException {
     try {
       process.getOutputStream().close();
       while (!process.waitFor(POLL)) {
         read(process.getInputStream());
-        if (!proceed.getAsBoolean()) { return result(null, CANCELED); }
+        if (!proceed.getAsBoolean()) {
+          return result(null, CANCELED);
+        }
         if (time.nanoTime() - startedNanos >= timeout.toNanos()) {
           return result(null, "timed out after " + UnitFormat.time(timeout));
         }
@@ -75,7 +90,9 @@ private static final int SUMMARY_CHARACTERS = 200;
       read(process.getInputStream());
       return result(process.exitValue(), "exited with code " + process.exitValue());
     } finally {
-      if (process.isAlive()) { stop(process); }
+      if (process.isAlive()) {
+        stop(process);
+      }
     }
   }
 
@@ -89,8 +106,10 @@ private static final int SUMMARY_CHARACTERS = 200;
 
   private Result result(@Nullable Integer exitCode, String outcome) {
     // PostgreSQL cannot store NUL, and other control characters would garble logs.
-    String output = new String(tail, StandardCharsets.UTF_8).replaceAll("[\\p{Cntrl}&&[^\n\t]]", "");
-    return new Result(exitCode, outcome, Duration.ofNanos(time.nanoTime() - startedNanos), output.strip());
+    String output =
+        new String(tail, StandardCharsets.UTF_8).replaceAll("[\\p{Cntrl}&&[^\n\t]]", "");
+    return new Result(
+        exitCode, outcome, Duration.ofNanos(time.nanoTime() - startedNanos), output.strip());
   }
 
   /** Also stops the children, which could otherwise act after the failover has ended. */
@@ -100,7 +119,11 @@ private static final int SUMMARY_CHARACTERS = 200;
     try {
       process.waitFor(KILL_AFTER);
     } finally {
-      tree.stream().filter(ProcessHandle::isAlive).flatMap(HookProcess::tree).toList().forEach(ProcessHandle::destroyForcibly);
+      tree.stream()
+          .filter(ProcessHandle::isAlive)
+          .flatMap(HookProcess::tree)
+          .toList()
+          .forEach(ProcessHandle::destroyForcibly);
     }
   }
 

@@ -1,15 +1,16 @@
 package org.failoverdashboard.failover.internal.hooks;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import org.failoverdashboard.common.time.Time;
-import org.junit.jupiter.api.Timeout;
-import java.nio.file.Path;
-import java.util.List;
-import java.nio.file.Files;
-import org.failoverdashboard.common.time.SystemTime;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class HookProcessTest {
@@ -21,29 +22,37 @@ class HookProcessTest {
     return HookProcess.run(List.of(arguments), LONG, () -> true, time);
   }
 
-  @Test void argumentsDoNotPassThroughAShell() throws InterruptedException {
+  @Test
+  void argumentsDoNotPassThroughAShell() throws InterruptedException {
     assertThat(run("/bin/echo", "$HOME; *").output()).isEqualTo("$HOME; *");
   }
 
-  @Test void keepsTheEndOfLongOutputWithoutControlCharacters() throws InterruptedException {
-    HookProcess.Result result = run("/bin/sh", "-c", "cat; seq 50000; printf 'de\\000nied' >&2; exit 3");
+  @Test
+  void keepsTheEndOfLongOutputWithoutControlCharacters() throws InterruptedException {
+    HookProcess.Result result =
+        run("/bin/sh", "-c", "cat; seq 50000; printf 'de\\000nied' >&2; exit 3");
 
     assertThat(result.summary()).isEqualTo("exited with code 3: denied");
     assertThat(result.output()).hasSizeLessThan(HookProcess.OUTPUT_BYTES).contains("50000");
   }
 
-  @Test void aMissingExecutableIsAFailure() throws InterruptedException {
+  @Test
+  void aMissingExecutableIsAFailure() throws InterruptedException {
     HookProcess.Result result = run("/no/such/command");
 
     assertThat(result.succeeded()).isFalse();
     assertThat(result.summary()).startsWith("could not be run");
   }
 
-  @Test void cancellationKillsChildrenThatIgnoreSigterm(@TempDir Path directory) throws Exception {
+  @Test
+  void cancellationKillsChildrenThatIgnoreSigterm(@TempDir Path directory) throws Exception {
     Path pid = directory.resolve("pid");
-    List<String> command = List.of("/bin/sh", "-c", "trap '' TERM; sleep 100 & echo $! > \"$0\"; wait", pid.toString());
+    List<String> command =
+        List.of(
+            "/bin/sh", "-c", "trap '' TERM; sleep 100 & echo $! > \"$0\"; wait", pid.toString());
 
-    HookProcess.Result result = HookProcess.run(command, LONG, () -> pid.toFile().length() == 0, time);
+    HookProcess.Result result =
+        HookProcess.run(command, LONG, () -> pid.toFile().length() == 0, time);
 
     assertThat(result.summary()).isEqualTo("was canceled");
     long child = Long.parseLong(Files.readString(pid).strip());

@@ -1,9 +1,9 @@
 package org.failoverdashboard.regions.api.hooks;
 
-import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.inventory.Node;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** The points at which a configured command runs. The constant names are stored in events. */
 public enum Hook {
@@ -15,26 +15,45 @@ public enum Hook {
 
   private final String label;
 
-  Hook(String label) { this.label = label; }
+  Hook(String label) {
+    this.label = label;
+  }
 
-  public String label() { return label; }
+  public String label() {
+    return label;
+  }
 
-  public String setting() { return "FAILOVER_" + name() + "_COMMAND"; }
+  public String setting() {
+    return "FAILOVER_" + name() + "_COMMAND";
+  }
 
   /** Returns the names of the placeholders that the command may use. */
   public List<String> placeholders() {
-    Stream<String> specific = switch (this) {
-      case FENCE, FENCE_TEST -> ofNode("node");
-      case BEFORE_PROMOTION, AFTER_PROMOTION -> Stream.concat(ofNode("old_primary"), ofNode("new_primary"));
-      case AFTER_FAILURE -> Stream.concat(ofNode("old_primary"), Stream.of("rule"));
-    };
-    Stream<String> common = this == FENCE_TEST ? Stream.of("cluster") : Stream.of("cluster", "operation", "incident", "term");
+    Stream<String> specific =
+        switch (this) {
+          case FENCE, FENCE_TEST -> ofNode("node");
+          case BEFORE_PROMOTION, AFTER_PROMOTION ->
+              Stream.concat(ofNode("old_primary"), ofNode("new_primary"));
+          case AFTER_FAILURE -> Stream.concat(ofNode("old_primary"), Stream.of("rule"));
+        };
+    Stream<String> common =
+        this == FENCE_TEST
+            ? Stream.of("cluster")
+            : Stream.of("cluster", "operation", "incident", "term");
     return Stream.concat(common, specific).toList();
   }
 
   /** Returns the placeholder values that describe a node in the given role. */
   public static Map<String, String> values(String role, Node node) {
-    return Map.of(role, node.name(), role + "_host", node.address().host(), role + "_port", Integer.toString(node.address().port()), role + "_region", node.region());
+    return Map.of(
+        role,
+        node.name(),
+        role + "_host",
+        node.address().host(),
+        role + "_port",
+        Integer.toString(node.address().port()),
+        role + "_region",
+        node.region());
   }
 
   private static Stream<String> ofNode(String role) {

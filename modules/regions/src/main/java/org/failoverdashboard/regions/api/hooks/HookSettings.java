@@ -1,21 +1,21 @@
 package org.failoverdashboard.regions.api.hooks;
 
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.HashMap;
-import java.time.format.DateTimeParseException;
-import java.util.Set;
-import java.util.TreeMap;
 import java.nio.file.Files;
-import java.util.stream.Stream;
-import java.util.regex.Matcher;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Parses the fence command and hook settings, for the launcher's check and for the server. */
 public final class HookSettings {
@@ -40,9 +40,10 @@ public final class HookSettings {
   public HookSettings(Map<String, String> settings) {
     settings.forEach((name, value) -> {
       if (isSetting(name) && !value.isBlank()) {
-        hookOf(name).ifPresentOrElse(
-            hook -> commands.put(name, parseCommand(hook, name, value.strip())),
-            () -> timeouts.put(name, parseTimeout(name, value.strip())));
+        hookOf(name)
+            .ifPresentOrElse(
+                hook -> commands.put(name, parseCommand(hook, name, value.strip())),
+                () -> timeouts.put(name, parseTimeout(name, value.strip())));
       }
     });
     commands.forEach(this::rejectFenceAsTest);
@@ -50,14 +51,17 @@ public final class HookSettings {
 
   /** Returns the setting names without a cluster suffix. */
   public static Stream<String> names() {
-    return Stream.concat(Stream.of(Hook.values()).map(Hook::setting), Stream.of(FENCE_TIMEOUT, HOOK_TIMEOUT));
+    return Stream.concat(
+        Stream.of(Hook.values()).map(Hook::setting), Stream.of(FENCE_TIMEOUT, HOOK_TIMEOUT));
   }
 
   public static boolean isSetting(String name) {
     return names().anyMatch(baseName(name)::equals);
   }
 
-  public boolean isEmpty() { return commands.isEmpty(); }
+  public boolean isEmpty() {
+    return commands.isEmpty();
+  }
 
   public boolean has(Hook hook, String cluster) {
     return !isEmpty() && !template(hook, cluster).isEmpty();
@@ -66,13 +70,18 @@ public final class HookSettings {
   /** Fills in the placeholders. A value never adds an argument and is not expanded again. */
   public List<String> arguments(Hook hook, String cluster, Map<String, String> values) {
     return template(hook, cluster).stream()
-        .map(word -> PLACEHOLDER.matcher(word).replaceAll(found -> Matcher.quoteReplacement(values.getOrDefault(found.group(1), ""))))
+        .map(word ->
+            PLACEHOLDER
+                .matcher(word)
+                .replaceAll(
+                    found -> Matcher.quoteReplacement(values.getOrDefault(found.group(1), ""))))
         .toList();
   }
 
   public Duration timeout(Hook hook, String cluster) {
     String name = hook == Hook.FENCE || hook == Hook.FENCE_TEST ? FENCE_TIMEOUT : HOOK_TIMEOUT;
-    return timeouts.getOrDefault(name + suffix(cluster), timeouts.getOrDefault(name, DEFAULT_TIMEOUT));
+    return timeouts.getOrDefault(
+        name + suffix(cluster), timeouts.getOrDefault(name, DEFAULT_TIMEOUT));
   }
 
   /** Returns the commands that are set for a cluster other than the given ones. */
@@ -88,7 +97,9 @@ public final class HookSettings {
   public void requireExecutables() {
     commands.forEach((name, words) -> {
       if (!words.isEmpty() && !isExecutable(Path.of(words.getFirst()))) {
-        throw new IllegalArgumentException("%s: %s is not an executable file. Check the path and its permissions.".formatted(name, words.getFirst()));
+        throw new IllegalArgumentException(
+            "%s: %s is not an executable file. Check the path and its permissions."
+                .formatted(name, words.getFirst()));
       }
     });
   }
@@ -99,14 +110,23 @@ public final class HookSettings {
 
   private List<String> template(Hook hook, String cluster) {
     // The installation's test says nothing about a cluster's own fence command.
-    boolean inherits = hook != Hook.FENCE_TEST || !commands.containsKey(Hook.FENCE.setting() + suffix(cluster));
-    return commands.getOrDefault(hook.setting() + suffix(cluster), inherits ? commands.getOrDefault(hook.setting(), List.of()) : List.of());
+    boolean inherits =
+        hook != Hook.FENCE_TEST || !commands.containsKey(Hook.FENCE.setting() + suffix(cluster));
+    return commands.getOrDefault(
+        hook.setting() + suffix(cluster),
+        inherits ? commands.getOrDefault(hook.setting(), List.of()) : List.of());
   }
 
   private void rejectFenceAsTest(String name, List<String> words) {
-    if (baseName(name).equals(Hook.FENCE_TEST.setting()) && !words.isEmpty()
-        && commands.entrySet().stream().anyMatch(other -> baseName(other.getKey()).equals(Hook.FENCE.setting()) && other.getValue().equals(words))) {
-      throw new IllegalArgumentException(name + " is the same as a fence command and would fence healthy nodes. Use a command without effect, such as a status query.");
+    if (baseName(name).equals(Hook.FENCE_TEST.setting())
+        && !words.isEmpty()
+        && commands.entrySet().stream()
+            .anyMatch(other ->
+                baseName(other.getKey()).equals(Hook.FENCE.setting())
+                    && other.getValue().equals(words))) {
+      throw new IllegalArgumentException(
+          name
+              + " is the same as a fence command and would fence healthy nodes. Use a command without effect, such as a status query.");
     }
   }
 
@@ -114,22 +134,31 @@ public final class HookSettings {
     return FOR_CLUSTER + cluster.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
-  private static String baseName(String name) { return CLUSTER_SUFFIX.matcher(name).replaceFirst(""); }
+  private static String baseName(String name) {
+    return CLUSTER_SUFFIX.matcher(name).replaceFirst("");
+  }
 
   private static Optional<Hook> hookOf(String name) {
-    return Stream.of(Hook.values()).filter(hook -> hook.setting().equals(baseName(name))).findFirst();
+    return Stream.of(Hook.values())
+        .filter(hook -> hook.setting().equals(baseName(name)))
+        .findFirst();
   }
 
   private static List<String> parseCommand(Hook hook, String name, String text) {
-    if (text.equals("none")) { return List.of(); }
+    if (text.equals("none")) {
+      return List.of();
+    }
     List<String> words = split(name, text);
     if (!words.getFirst().startsWith("/") || PLACEHOLDER.matcher(words.getFirst()).find()) {
-      throw new IllegalArgumentException(name + " must be none, or start with an absolute path without placeholders.");
+      throw new IllegalArgumentException(
+          name + " must be none, or start with an absolute path without placeholders.");
     }
     Matcher used = PLACEHOLDER.matcher(text);
     while (used.find()) {
       if (!hook.placeholders().contains(used.group(1))) {
-        throw new IllegalArgumentException("%s has the unknown placeholder %s. Use one of: %s.".formatted(name, used.group(), String.join(", ", hook.placeholders())));
+        throw new IllegalArgumentException(
+            "%s has the unknown placeholder %s. Use one of: %s."
+                .formatted(name, used.group(), String.join(", ", hook.placeholders())));
       }
     }
     return words;
@@ -151,16 +180,21 @@ public final class HookSettings {
         word.setLength(0);
       }
     }
-    if (quote != 0) { throw new IllegalArgumentException(name + " has an unclosed quote."); }
+    if (quote != 0) {
+      throw new IllegalArgumentException(name + " has an unclosed quote.");
+    }
     words.add(word.toString());
     return List.copyOf(words);
   }
 
   private static Duration parseTimeout(String name, String text) {
-    String error = "%s must be a duration from PT1S to %s, but is \"%s\".".formatted(name, MAX_TIMEOUT, text);
+    String error =
+        "%s must be a duration from PT1S to %s, but is \"%s\".".formatted(name, MAX_TIMEOUT, text);
     try {
       Duration timeout = Duration.parse(text);
-      if (timeout.toSeconds() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) { throw new IllegalArgumentException(error); }
+      if (timeout.toSeconds() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+        throw new IllegalArgumentException(error);
+      }
       return timeout;
     } catch (DateTimeParseException malformed) {
       throw new IllegalArgumentException(error, malformed);

@@ -1,27 +1,41 @@
 package org.failoverdashboard.regions.api.hooks;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Map;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class HookSettingsTest {
 
-  @Test void valuesStayWithinTheirArgument() {
-    HookSettings settings = new HookSettings(Map.of("FAILOVER_FENCE_COMMAND", " /bin/off  --name='a {node}' \"\" $HOME; "));
+  @Test
+  void valuesStayWithinTheirArgument() {
+    HookSettings settings =
+        new HookSettings(
+            Map.of("FAILOVER_FENCE_COMMAND", " /bin/off  --name='a {node}' \"\" $HOME; "));
 
     assertThat(settings.arguments(Hook.FENCE, "orders", Map.of("node", "$1 '{term}", "term", "2")))
         .containsExactly("/bin/off", "--name=a $1 '{term}", "", "$HOME;");
   }
 
-  @Test void clusterSettingsOverrideTheInstallation() {
-    HookSettings settings = new HookSettings(Map.of(
-        "FAILOVER_FENCE_COMMAND", "/all", "FAILOVER_FENCE_TEST_COMMAND", "/all status",
-        "FAILOVER_FENCE_COMMAND_FOR_PAY_FOR_EU", "/own", "FAILOVER_FENCE_TIMEOUT_FOR_PAY_FOR_EU", "PT2M",
-        "FAILOVER_FENCE_COMMAND_FOR_TEST", "none"));
+  @Test
+  void clusterSettingsOverrideTheInstallation() {
+    HookSettings settings =
+        new HookSettings(
+            Map.of(
+                "FAILOVER_FENCE_COMMAND",
+                "/all",
+                "FAILOVER_FENCE_TEST_COMMAND",
+                "/all status",
+                "FAILOVER_FENCE_COMMAND_FOR_PAY_FOR_EU",
+                "/own",
+                "FAILOVER_FENCE_TIMEOUT_FOR_PAY_FOR_EU",
+                "PT2M",
+                "FAILOVER_FENCE_COMMAND_FOR_TEST",
+                "none"));
 
     assertThat(settings.arguments(Hook.FENCE, "orders", Map.of())).containsExactly("/all");
     assertThat(settings.arguments(Hook.FENCE, "pay-for-eu", Map.of())).containsExactly("/own");
@@ -30,7 +44,8 @@ class HookSettingsTest {
     assertThat(settings.has(Hook.FENCE_TEST, "pay-for-eu")).isFalse();
     assertThat(settings.timeout(Hook.FENCE, "pay-for-eu")).hasMinutes(2);
     assertThat(settings.timeout(Hook.AFTER_FAILURE, "pay-for-eu")).hasSeconds(30);
-    assertThat(settings.unused(List.of("pay-for-eu"))).containsExactly("FAILOVER_FENCE_COMMAND_FOR_TEST");
+    assertThat(settings.unused(List.of("pay-for-eu")))
+        .containsExactly("FAILOVER_FENCE_COMMAND_FOR_TEST");
   }
 
   @ParameterizedTest
@@ -45,8 +60,11 @@ class HookSettingsTest {
     "FAILOVER_HOOK_TIMEOUT, PT0S, PT1S to PT10M"
   })
   void rejectsInvalidSettings(String name, String value, String message) {
-    Map<String, String> settings = Map.of("FAILOVER_FENCE_COMMAND", "/bin/true {node}", name, value);
+    Map<String, String> settings =
+        Map.of("FAILOVER_FENCE_COMMAND", "/bin/true {node}", name, value);
 
-    assertThatThrownBy(() -> new HookSettings(settings).requireExecutables()).hasMessageStartingWith(name).hasMessageContaining(message);
+    assertThatThrownBy(() -> new HookSettings(settings).requireExecutables())
+        .hasMessageStartingWith(name)
+        .hasMessageContaining(message);
   }
 }
