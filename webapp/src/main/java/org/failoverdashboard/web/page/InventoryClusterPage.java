@@ -87,6 +87,10 @@ public class InventoryClusterPage {
     return name;
   }
 
+  public String getSynchronousPreview() {
+    return nodes.isEmpty() ? "" : loseNothing.previewSynchronous(name, null, null).summary();
+  }
+
   public List<NodeForm> getNodes() {
     return nodes;
   }
@@ -141,7 +145,8 @@ public class InventoryClusterPage {
 
   private void introduce() {
     try {
-      loseNothing.introduce(name);
+      String action = form.text("without_standby");
+      loseNothing.introduce(name, null, action == null || action.isEmpty() ? null : action);
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
       throw new InventoryConflictException(

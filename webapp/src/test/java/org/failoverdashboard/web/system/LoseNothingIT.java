@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -23,6 +24,10 @@ final class LoseNothingIT extends UnchangedInventory {
     LabNode standby = standbyOf(orders);
     assertThat(adminRestClient.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
         .contains("of the 2 required promotable standbys");
+    assertThat(adminRestClient.send(adminRestClient.to(path).GET()).json().path("summary").asText())
+        .contains(standby.name(), "commits block");
+    assertThat(adminRestClient.post(path + "?goal=zone", JSON, "{}").text())
+        .contains("must be node or region");
     try {
       set(standby, "synchronous_standby_names", "chosen");
       AdminRestClient.Answer refused = adminRestClient.post(path, JSON, "{}");
@@ -40,14 +45,21 @@ final class LoseNothingIT extends UnchangedInventory {
       String names = answer.json().path("synchronous_standby_names").asText();
       assertThat(names).startsWith("ANY 1 (").contains('"' + standby.name() + '"');
       for (LabNode node : orders.nodes()) {
-        awaitShown(node, "synchronous_standby_names", names);
+        awaitShown(
+            node,
+            "synchronous_standby_names",
+            ManagedStandbyNames.of(
+                orders.nodes().stream()
+                    .map(LabNode::name)
+                    .filter(name -> !name.equals(node.name()))
+                    .toList()));
       }
       assertThat(shown(standby, "primary_conninfo"))
           .contains("application_name='" + standby.name() + "'");
 
       AdminRestClient.Answer back = adminRestClient.send(adminRestClient.to(path).DELETE());
       assertThat(back.text())
-          .contains(standby.name() + " has synchronous_standby_names = '' again");
+          .contains(standby.name() + ": restored synchronous_standby_names = ''");
       for (LabNode node : orders.nodes()) {
         awaitShown(node, "synchronous_standby_names", "");
       }

@@ -59,6 +59,7 @@ public final class AlertRules {
 
   private static final String NO_PRIMARY = "no-primary";
   private static final String WRITES_STALLED = "writes-stalled";
+  private static final String GOAL_UNMET = "synchronous-goal-unmet";
   private static final String NO_STANDBY = "no-standby";
   private static final String STANDBY_AWAY = "standby-away";
   private static final String LAG = "lag";
@@ -272,6 +273,19 @@ public final class AlertRules {
               "If the primary fails now, no up-to-date standby can replace it. Restore"
                   + " a standby.",
               clusters(AlertRules::noStandby)),
+          new AlertRule(
+              GOAL_UNMET,
+              CRITICAL,
+              Duration.ofSeconds(10),
+              "a primary acknowledges commits without a standby that meets the synchronous goal",
+              "an eligible standby has caught up",
+              "New commits are not protected as the policy requires, and a failover may be refused. Restore a standby. It becomes synchronous automatically.",
+              clusters(watched ->
+                  Stream.ofNullable(watched.readiness())
+                      .flatMap(it -> it.findings().stream())
+                      .filter(finding -> finding.check().equals(GOAL_UNMET))
+                      .findFirst()
+                      .map(finding -> watched.at(finding.node(), finding.consequence())))),
           new AlertRule(
               STANDBY_AWAY,
               WARNING,

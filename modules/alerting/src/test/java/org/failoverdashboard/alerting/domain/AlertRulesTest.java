@@ -222,6 +222,10 @@ class AlertRulesTest {
             seen(found(finding("command-failed", Severity.WORTH_KNOWING, null))),
             Map.of("orders/command-failed", "It is command-failed.")),
         new Case(
+            "the primary continues alone",
+            seen(found(finding("synchronous-goal-unmet", Severity.WORTH_KNOWING, "orders-1"))),
+            Map.of("orders/synchronous-goal-unmet", "It is synchronous-goal-unmet.")),
+        new Case(
             "automatic failover is paused",
             seen(
                 found(

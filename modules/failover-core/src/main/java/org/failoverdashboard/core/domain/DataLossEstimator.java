@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.PreFailoverTopology;
@@ -164,6 +165,11 @@ public final class DataLossEstimator {
   /** Whether the followers include enough synchronous standbys for the primary's commits. */
   public static boolean hasCommitQuorum(
       PreFailoverTopology preFailoverTopology, Node primary, Collection<Node> followers) {
+    if (ManagedStandbyNames.isManaged(preFailoverTopology.waited().standbyNames())) {
+      // Each node has its own list, so the former primary's does not apply.
+      List<String> eligible = preFailoverTopology.cluster().eligibleStandbys(primary);
+      return followers.stream().map(Node::name).anyMatch(eligible::contains);
+    }
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
     return synchronous.among(primary.id(), followers) >= synchronous.needed();
   }

@@ -100,7 +100,8 @@ public record DecisionFacts(
         state.systemIdentifier(),
         state.position(),
         state.timeline(),
-        commitConfig(snapshot, state),
+        ManagedQuorumRules.guaranteed(
+            snapshot.observations().cluster(), state, commitConfig(snapshot, state)),
         mayLive(snapshot.observations(), snapshot.diagnosis()),
         snapshot.circumstances().order());
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.PreFailoverTopology;
@@ -111,6 +112,11 @@ public final class SynchronousQuorumCheck {
     ServerState state =
         snapshot.observations().node(leader).flatMap(NodeObservations::current).orElse(null);
     if (state == null) {
+      return Optional.empty();
+    }
+    if (snapshot.observations().cluster().policy().continuesWithoutStandby()
+        && ManagedStandbyNames.isManaged(
+            FencingStandbyNames.withoutFence(state.synchronousStandbyNames()))) {
       return Optional.empty();
     }
     SynchronousCommitConfig waited = DecisionFacts.commitConfig(snapshot, state);

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -363,7 +364,11 @@ public final class Failover {
           : new FailoverResult.Suspended(late.reason());
     } catch (NodeOperationException failed) {
       following.cancel();
-      return advisor.isProvenDead(chosen)
+      // A managed list differs on each node. The former primary's list therefore does not tell
+      // which
+      // standbys hold the commits that the promoted node may have acknowledged.
+      boolean sameQuorum = !ManagedStandbyNames.isManaged(topology().waited().standbyNames());
+      return sameQuorum && advisor.isProvenDead(chosen)
           ? next(chosen)
           : new FailoverResult.Suspended(
               "%s; %s may have been promoted. If it is down, restart it, or keep it stopped, promote another node manually and adopt that node"

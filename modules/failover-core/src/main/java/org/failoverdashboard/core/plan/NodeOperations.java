@@ -3,8 +3,10 @@ package org.failoverdashboard.core.plan;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** The operations that failovers and switchovers run on PostgreSQL nodes. All are idempotent. */
@@ -163,4 +165,26 @@ public interface NodeOperations {
 
   /** Restores the standby's {@code primary_conninfo}. */
   void reattach(Node standby, String upstream) throws NodeOperationException;
+
+  /** Confirms in the control database that a change may proceed. */
+  @FunctionalInterface
+  interface Authorization {
+    void require() throws NodeOperationException;
+  }
+
+  /**
+   * Replaces an empty or managed {@code synchronous_standby_names}. It terminates the session of
+   * any earlier call before it asks for authorization, so that a suspended former leader instance
+   * cannot overwrite a later change.
+   *
+   * @param observed the node's last state; the call fails if its role or setting has changed since
+   * @return a position after every commit that an earlier setting acknowledged; empty on a standby,
+   *     for an empty list, or if the primary has not fully applied the list yet
+   */
+  default Optional<Lsn> setManagedStandbys(
+      Node node, ServerState observed, String names, Authorization authorization)
+      throws NodeOperationException, InterruptedException {
+    throw new NodeOperationException(
+        false, "synchronous standbys cannot be managed on " + node.name());
+  }
 }

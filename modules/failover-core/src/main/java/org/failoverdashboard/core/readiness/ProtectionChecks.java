@@ -186,7 +186,7 @@ final class ProtectionChecks {
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
                   + " be refused because data loss cannot be ruled out, and writes block"
                   + " while no standby is available.",
-              "Add a node and enable synchronous replication again. Or restore the"
+              "Enable synchronous replication again and choose on_no_standby. Or restore the"
                   + " previous settings on the cluster's inventory page, or with ./failover"
                   + " add {value} --lose-nothing off. To clear a manually set list, run ALTER"
                   + " SYSTEM RESET synchronous_standby_names on every server, primary first.",

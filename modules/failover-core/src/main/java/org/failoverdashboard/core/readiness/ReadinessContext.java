@@ -118,6 +118,10 @@ record ReadinessContext(
 
   /** Returns why the rules would refuse a failover; empty if they allow or only delay it. */
   Optional<String> refusal() {
+    return refusal(lost);
+  }
+
+  static Optional<String> refusal(Decision lost) {
     boolean passes =
         lost.rule().equals("failover-running")
             || (lost.rule().equals("vetoed")

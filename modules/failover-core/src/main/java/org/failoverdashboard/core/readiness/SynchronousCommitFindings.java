@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
@@ -79,7 +80,9 @@ final class SynchronousCommitFindings {
             .findFirst()
             .flatMap(best -> facts.standbys().filter(it -> it.node().equals(best)).findFirst())
             .orElse(null);
-    if (next == null || !waits(next)) {
+    if (next == null
+        || !waits(next)
+        || (isManaged(next) && facts.cluster().policy().continuesWithoutStandby())) {
       return Stream.empty();
     }
     SynchronousSetting setting = awaited(next);
@@ -150,7 +153,7 @@ final class SynchronousCommitFindings {
     }
     long now = confirming(primary, streaming(primary));
     long then = confirmingAfter(facts, primary, standby);
-    return then < now
+    return then < now && !isManaged(standby)
         ? Optional.of(
             "after %s rejoins, %d standby(s) could confirm its commits, instead of %d now (%s)"
                 .formatted(primary.node().name(), then, now, names))
@@ -162,7 +165,9 @@ final class SynchronousCommitFindings {
    * standbys.
    */
   static Stream<Hit> synchronousCommitSuspended(ReadinessContext facts, ServerInspection primary) {
-    return primary.setting(NAMES).isBlank() && waits(primary)
+    return primary.setting(NAMES).isBlank()
+            && waits(primary)
+            && !facts.cluster().policy().managesSynchronousStandbys()
         ? facts
             .standbys()
             .filter(SynchronousCommitFindings::waits)
@@ -222,6 +227,10 @@ final class SynchronousCommitFindings {
   }
 
   static String protection(ReadinessContext facts, ServerInspection primary) {
+    if (isManaged(primary)) {
+      return "ALTER SYSTEM RESET synchronous_standby_names;\nALTER SYSTEM SET synchronous_commit = "
+          + primary.setting(COMMIT);
+    }
     return "ALTER SYSTEM SET synchronous_standby_names = '%s';\nALTER SYSTEM SET synchronous_commit = %s"
         .formatted(
             quorumOfAllNodes(facts, ReadinessContext.waitsFor(primary)), primary.setting(COMMIT));
@@ -269,8 +278,15 @@ final class SynchronousCommitFindings {
   }
 
   static boolean mayBeWaitedFor(ReadinessContext facts, String receiver) {
+    if (facts.primary().filter(SynchronousCommitFindings::isManaged).isPresent()) {
+      return facts.cluster().node(receiver).isPresent();
+    }
     return facts.primary().stream()
         .map(primary -> SynchronousSetting.of(primary.setting(NAMES)))
         .anyMatch(setting -> setting.counts(receiver));
+  }
+
+  private static boolean isManaged(ServerInspection server) {
+    return ManagedStandbyNames.isManaged(FencingStandbyNames.withoutFence(server.setting(NAMES)));
   }
 }

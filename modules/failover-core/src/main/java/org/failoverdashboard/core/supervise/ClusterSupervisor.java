@@ -71,6 +71,7 @@ public final class ClusterSupervisor {
   private final FailoverResumer failoverResumer;
   private final PrimaryReconciler primaryReconciler;
   private final StandbyRepointer standbyRepointer;
+  private final SynchronousStandbyManager synchronousStandbys;
   private final OperationRunner operationRunner;
   private final PatroniOperationRunner patroni;
   private final WitnessPoller witnesses;
@@ -110,6 +111,7 @@ public final class ClusterSupervisor {
         new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
     this.failoverResumer = new FailoverResumer(supervisorContext, state, counsel);
     this.primaryReconciler = new PrimaryReconciler(supervisorContext, snapshotFactory, state);
+    this.synchronousStandbys = new SynchronousStandbyManager(supervisorContext, preflightChecks);
     this.standbyRepointer = new StandbyRepointer(supervisorContext, snapshotFactory);
     this.operationRunner =
         new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
@@ -249,6 +251,7 @@ public final class ClusterSupervisor {
     FailoverClaim begun = wait ? null : failoverResumer.take().orElse(null);
     if (begun != null) {
       standbyRepointer.cancel();
+      synchronousStandbys.cancel();
       // Ownership is unknown until every node was probed. No failover resumes before then.
       boolean known = begun.target() != null || seen.observations().complete();
       if (known && preflightChecks.recent(seen).watchedOnly()) {
@@ -269,6 +272,7 @@ public final class ClusterSupervisor {
     PendingOperation ordered = operationRunner.take().orElse(null);
     if (ordered != null) {
       standbyRepointer.cancel();
+      synchronousStandbys.cancel();
       return operations.execute(ordered, seen);
     }
     long token = supervisorContext.leadership().token();
@@ -277,10 +281,11 @@ public final class ClusterSupervisor {
     Decision decision = followed(snapshot, failovers.permitted(snapshot.decide(), seen), seen);
     decisions.decided(snapshot, decision);
     boolean lost = repointStandbys(snapshot, decision, token);
+    boolean changing = synchronousStandbys.reconcile(seen, snapshot, token);
     switch (decision.outcome()) {
       case NOTHING -> {
         state.recovered(snapshot);
-        if (state.retry().tooSoon() || lost) {
+        if (state.retry().tooSoon() || lost || changing) {
           return NextEvaluation.WHEN_WOKEN;
         }
         if (seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {

@@ -18,6 +18,8 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores terms, failovers and operations in the control database.
@@ -146,4 +148,15 @@ public interface FailoverRepository extends FailoverLog {
 
   /** Marks a node as rejoined. Returns true only for the first caller. */
   boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException;
+
+  /**
+   * Authorizes a change of a managed {@code synchronous_standby_names}, and stores the new quorum.
+   *
+   * @param cluster the cluster at the time of the decision
+   * @param quorum null for a change on a standby, which stores nothing
+   * @throws FailoverLogException NOT_LEADING also if the term, primary, inventory or quorum
+   *     changed, the cluster was paused, or a failover is running
+   */
+  void recordQuorum(Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
+      throws FailoverLogException;
 }

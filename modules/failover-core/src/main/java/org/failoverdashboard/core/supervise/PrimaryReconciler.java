@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
@@ -313,10 +314,16 @@ public final class PrimaryReconciler {
               Map.of("node", primary.name(), "instead_of", before));
     }
     try {
-      if (!before.equals(ANY_STANDBY)) {
-        await(seen.cluster(), primary, before, ANY_STANDBY);
+      if (ManagedStandbyNames.isManaged(before)) {
+        ServerState current = seen.primary().flatMap(NodeObservations::current).orElseThrow();
+        SynchronousStandbyManager.changePrimary(
+            supervisorContext, seen.cluster(), current, "", token);
+      } else {
+        if (!before.equals(ANY_STANDBY)) {
+          await(seen.cluster(), primary, before, ANY_STANDBY);
+        }
+        await(seen.cluster(), primary, ANY_STANDBY, "");
       }
-      await(seen.cluster(), primary, ANY_STANDBY, "");
       supervisorContext.records().recordResult(ordered, decision, token);
     } catch (NodeOperationException | FailoverLogException error) {
       supervisorContext.errors().failed("disable synchronous replication", error);

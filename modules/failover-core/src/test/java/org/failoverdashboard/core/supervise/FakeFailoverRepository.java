@@ -30,6 +30,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.jspecify.annotations.Nullable;
 
 /** A control database in memory, with its lease: one token leads. */
@@ -292,5 +293,11 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
     votes.add(new InstanceVote("here", diagnosis.kind()));
     log.add("vote " + diagnosis.kind());
     return votes;
+  }
+
+  @Override
+  public void recordQuorum(Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
+      throws FailoverLogException {
+    recorded("record the quorum", token);
   }
 }

@@ -35,6 +35,7 @@ public final class AddCommand {
           + " or with --password-file. Run ./failover help to list the options.";
 
   private static final String LOSE_NOTHING = "lose-nothing";
+  private static final String ON_NO_STANDBY = "on-no-standby";
   private static final String MAX_LOSS = "max-loss-bytes";
   private static final String PROFILE = "profile";
   private static final List<String> PROFILES = List.of("balanced", "fastest");
@@ -51,6 +52,7 @@ public final class AddCommand {
           "addresses",
           LOSE_NOTHING,
           MAX_LOSS,
+          ON_NO_STANDBY,
           PROFILE,
           "automatic",
           "incomplete");
@@ -117,9 +119,11 @@ public final class AddCommand {
     }
     JsonNode readiness = checkReadiness(cluster);
     if (losesNothing) {
+      String action = arguments.options().get(ON_NO_STANDBY);
+      String path = losingNothing(cluster) + (action == null ? "" : "?on_no_standby=" + action);
+      console.print(required(program.send("GET", path, "")).path("summary").asText());
       console.stepWithResult(
-          "Enabling synchronous replication",
-          () -> required(program.send("POST", losingNothing(cluster), "{}")));
+          "Enabling synchronous replication", () -> required(program.send("POST", path, "{}")));
       change(cluster + "/policy", policy);
       readiness = checkReadiness(cluster);
     }
@@ -279,6 +283,13 @@ public final class AddCommand {
             "--profile must be " + String.join(" or ", PROFILES) + ", not " + profile);
       }
       policy.put(PROFILE, profile);
+    }
+    String action = arguments.options().get(ON_NO_STANDBY);
+    if (action != null) {
+      if (!List.of("block", "continue").contains(action)) {
+        throw new LauncherException("--on-no-standby must be block or continue, not " + action);
+      }
+      policy.put("on_no_standby", action);
     }
     String loss = arguments.options().get(MAX_LOSS);
     if (loss != null && losesNothing) {

@@ -187,6 +187,7 @@ class AddCommandTest {
 
   @Test
   void loseNothingEnablesSynchronousReplication() {
+    answers.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
     answers.put("GET /inventory", KNOWN);
     String[] both = {"--lose-nothing", "on", "--automatic", "on"};
     assertThatThrownBy(() -> add(both)).isInstanceOf(LauncherException.class);
@@ -206,6 +207,7 @@ class AddCommandTest {
 
   @Test
   void enablesAutomaticFailoverOnlyAfterSynchronousReplication() {
+    answers.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
     answers.put("POST /clusters/discover", FOUND.formatted(true));
 
     assertThatThrownBy(() -> add("--lose-nothing", "on", "--automatic", "on"))

@@ -3,6 +3,7 @@ package org.failoverdashboard.regions.domain;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 
@@ -11,7 +12,8 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
  *
  * @param primary the current primary
  * @param renamed standbys whose application name differs from their node name
- * @param names the {@code synchronous_standby_names} for every server
+ * @param names the {@code synchronous_standby_names} that lists every node; a user's equivalent
+ *     list may be replaced
  * @param streaming how many listed standbys must be streaming before the primary is changed
  */
 public record SynchronousReplicationPlan(
@@ -34,9 +36,11 @@ public record SynchronousReplicationPlan(
   }
 
   /**
+   * @param singleStandbyAllowed whether the user has chosen what happens without a standby
    * @throws InventoryConflictException if synchronous replication cannot be enabled safely
    */
-  public static SynchronousReplicationPlan of(List<Server> servers) {
+  public static SynchronousReplicationPlan of(List<Server> servers, boolean singleStandbyAllowed) {
+    int required = singleStandbyAllowed ? 1 : QuorumStandbyNames.FEWEST_STANDBYS;
     List<Server> primaries =
         servers.stream().filter(server -> !server.facts().inRecovery()).toList();
     if (primaries.size() != 1) {
@@ -46,10 +50,17 @@ public record SynchronousReplicationPlan(
     Server primary = primaries.getFirst();
     long counting = servers.stream().filter(Server::counts).count() - 1;
     long streaming = Math.min(primary.facts().standbys().size(), counting);
-    if (streaming < QuorumStandbyNames.FEWEST_STANDBYS) {
+    if (streaming < required) {
       throw refused(
-          "Only %d of the 2 required promotable standbys are streaming from %s. With a single standby, writes would stop whenever it is unavailable.%s"
-              .formatted(streaming, primary.node(), revertHint(servers, counting)));
+          "Only %d of the %d required promotable standbys are streaming from %s.%s%s"
+              .formatted(
+                  streaming,
+                  required,
+                  primary.node(),
+                  streaming == 1
+                      ? " With a single standby, choose what happens while it is unavailable: set on_no_standby (--on-no-standby) to block or continue."
+                      : "",
+                  revertHint(servers, counting)));
     }
     String names =
         QuorumStandbyNames.of(servers.stream().filter(Server::counts).map(Server::node).toList());
@@ -60,8 +71,7 @@ public record SynchronousReplicationPlan(
             .filter(server -> !server.facts().ownName().equals(server.node()))
             .map(Server::node)
             .toList();
-    return new SynchronousReplicationPlan(
-        primary.node(), renamed, names, QuorumStandbyNames.FEWEST_STANDBYS);
+    return new SynchronousReplicationPlan(primary.node(), renamed, names, required);
   }
 
   /** Explains how to revert if too few nodes remain to update an earlier list. */
@@ -82,7 +92,7 @@ public record SynchronousReplicationPlan(
    * @param wanted the new value
    */
   public static void requireReplaceable(String node, String now, String wanted) {
-    if (!now.isBlank()
+    if (!ManagedStandbyNames.isReplaceable(now)
         && QuorumStandbyNames.nodes(now).isEmpty()
         && !words(now).equals(words(wanted))) {
       throw refused(

@@ -26,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
@@ -81,6 +82,22 @@ public class ClusterEntity {
 
   @Column(name = "primary_node", updatable = false)
   private @Nullable UUID primaryNode;
+
+  @Column(name = "quorum_revision", insertable = false, updatable = false)
+  private long quorumRevision;
+
+  @Column(name = "quorum_primary", insertable = false, updatable = false)
+  private @Nullable UUID quorumPrimary;
+
+  @Column(name = "quorum_timeline", insertable = false, updatable = false)
+  private int quorumTimeline;
+
+  @Column(name = "quorum_standbys", insertable = false, updatable = false)
+  @JdbcTypeCode(SqlTypes.ARRAY)
+  private List<String> quorumStandbys = List.of();
+
+  @Column(name = "quorum_settled", insertable = false, updatable = false)
+  private boolean quorumSettled;
 
   @OneToMany(mappedBy = "cluster", cascade = CascadeType.ALL, orphanRemoval = true)
   private List<NodeEntity> nodes = new ArrayList<>();
@@ -157,16 +174,26 @@ public class ClusterEntity {
 
   Cluster toCluster() {
     return new Cluster(
-        new ClusterId(id),
-        name,
-        fromColumn(policy),
-        nodes.stream().map(NodeEntity::toNode).sorted(Comparator.comparing(Node::name)).toList(),
-        term,
-        primaryNode == null ? null : new NodeId(primaryNode),
-        paused,
-        SuspensionColumns.read(pausedBy),
-        tags,
-        version);
+            new ClusterId(id),
+            name,
+            fromColumn(policy),
+            nodes.stream()
+                .map(NodeEntity::toNode)
+                .sorted(Comparator.comparing(Node::name))
+                .toList(),
+            term,
+            primaryNode == null ? null : new NodeId(primaryNode),
+            paused,
+            SuspensionColumns.read(pausedBy),
+            tags,
+            version)
+        .withLatest(
+            new SynchronousQuorum(
+                quorumRevision,
+                quorumPrimary == null ? null : new NodeId(quorumPrimary),
+                quorumTimeline,
+                quorumStandbys,
+                quorumSettled));
   }
 
   private static String toColumn(Policy policy) {

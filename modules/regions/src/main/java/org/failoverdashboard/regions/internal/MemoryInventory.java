@@ -14,6 +14,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.jspecify.annotations.Nullable;
@@ -156,6 +157,12 @@ final class MemoryInventory implements Inventory {
   @Override
   public void published(ClusterId cluster, long term, NodeId primary) {
     take(known -> known.published(cluster, term, primary));
+  }
+
+  @Override
+  public void quorumRecorded(ClusterId cluster, SynchronousQuorum quorum) {
+    take(known ->
+        known.with(known.cluster(cluster).map(it -> it.withLatest(quorum)).stream().toList()));
   }
 
   private void take(UnaryOperator<InventorySnapshot> change) {

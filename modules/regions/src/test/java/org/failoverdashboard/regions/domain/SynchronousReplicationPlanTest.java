@@ -36,7 +36,8 @@ class SynchronousReplicationPlanTest {
             List.of(
                 primary("", "15/main", "c"),
                 standby("b", null, ""),
-                standby("c", "c", "any 1 (c, a, \"b\")")));
+                standby("c", "c", "any 1 (c, a, \"b\")")),
+            false);
 
     assertThat(plan).isEqualTo(new SynchronousReplicationPlan("a", List.of("b"), ALL, 2));
   }
@@ -59,9 +60,18 @@ class SynchronousReplicationPlanTest {
                     List.of(
                         primary(before, "b", "c"),
                         standby("b", "b", before),
-                        standby("c", "c", "")))
+                        standby("c", "c", "")),
+                    false)
                 .names())
         .isEqualTo(ALL);
+  }
+
+  @Test
+  void acceptsSingleStandbyAfterExplicitChoice() {
+    assertThat(
+            SynchronousReplicationPlan.of(List.of(primary("", "b"), standby("b", "b", "")), true)
+                .streaming())
+        .isEqualTo(1);
   }
 
   @Test
@@ -93,7 +103,8 @@ class SynchronousReplicationPlanTest {
                         primary("", "b", "c", "reports"),
                         standby("b", "b", ""),
                         standby("c", "c", ""),
-                        reports))
+                        reports),
+                    false)
                 .names())
         .isEqualTo(ALL);
   }
@@ -104,7 +115,7 @@ class SynchronousReplicationPlanTest {
   }
 
   private static void refused(String reason, Server... servers) {
-    assertThatThrownBy(() -> SynchronousReplicationPlan.of(List.of(servers)))
+    assertThatThrownBy(() -> SynchronousReplicationPlan.of(List.of(servers), false))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining(reason);
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ThreadFactory;
@@ -33,6 +34,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.jspecify.annotations.Nullable;
 
 /** Stores terms and failovers in the control database through JDBC. */
@@ -42,7 +44,7 @@ public final class JdbcFailoverRepository implements FailoverRepository {
           + """
           , raised as (
             update cluster set term = term + 1
-            where id = ? and term = ? and not paused and exists (select from held)
+            where id = ? and term = ? and quorum_revision <= ? and not paused and exists (select from held)
               and not exists (select from operation where operation.id = ?
                               and (ended_at is not null or expires_at <= clock_timestamp()))
             returning term)
@@ -139,6 +141,28 @@ public final class JdbcFailoverRepository implements FailoverRepository {
             and node_id = standby.id)
       """;
 
+  private static final String CLUSTER_UNCHANGED =
+      """
+      where id = ? and term = ? and primary_node = ? and version = ? and not paused
+        and exists (select from held)
+        and not exists (select from failover where cluster_id = cluster.id and state = 'RUNNING')
+      """;
+
+  /** Also replaces an earlier revision, which the control database has after losing a write. */
+  private static final String RECORD_QUORUM =
+      LeaseGuardedStatements.HELD
+          + """
+          update cluster set quorum_revision = ?, quorum_primary = ?, quorum_timeline = ?,
+            quorum_standbys = ?::text[], quorum_settled = ?
+          """
+          + CLUSTER_UNCHANGED
+          + "and quorum_revision < ?";
+
+  private static final String KEEP_QUORUM =
+      LeaseGuardedStatements.HELD
+          + "update cluster set quorum_revision = quorum_revision "
+          + CLUSTER_UNCHANGED;
+
   private static final String AWAITS_STANDBY =
       LeaseGuardedStatements.HELD
           + """
@@ -218,7 +242,9 @@ public final class JdbcFailoverRepository implements FailoverRepository {
     values.addAll(Arrays.asList(TopologyRowMapper.values(preFailoverTopology)));
     UUID of = cluster.id().value();
     long term = cluster.term() + 1;
-    int inserted = change(cluster, CLAIM, token, after(values, of, cluster.term(), id));
+    int inserted =
+        change(
+            cluster, CLAIM, token, after(values, of, cluster.term(), cluster.quorumRevision(), id));
     requireOne(inserted, notOurs(cluster));
     FailoverClaim claim = new FailoverClaim(id, incident, term, preFailoverTopology, token, target);
     redo.began(claim, CLAIM_AGAIN, after(values, term, of, term));
@@ -265,6 +291,36 @@ public final class JdbcFailoverRepository implements FailoverRepository {
         change(cluster, ADOPT, token, primary.value(), id, cluster.term(), before),
         notOurs(cluster));
     inventory.published(cluster.id(), cluster.term() + 1, primary);
+  }
+
+  @Override
+  public void recordQuorum(Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
+      throws FailoverLogException {
+    UUID id = cluster.id().value();
+    UUID primary = Objects.requireNonNull(cluster.primary()).value();
+    if (quorum == null) {
+      requireOne(
+          change(cluster, KEEP_QUORUM, token, id, cluster.term(), primary, cluster.version()),
+          notOurs(cluster));
+      return;
+    }
+    int changed =
+        change(
+            cluster,
+            RECORD_QUORUM,
+            token,
+            quorum.revision(),
+            quorum.primary() == null ? null : quorum.primary().value(),
+            quorum.timeline(),
+            quorum.standbys().toArray(String[]::new),
+            quorum.settled(),
+            id,
+            cluster.term(),
+            primary,
+            cluster.version(),
+            quorum.revision());
+    requireOne(changed, notOurs(cluster));
+    inventory.quorumRecorded(cluster.id(), quorum);
   }
 
   @Override
@@ -499,8 +555,8 @@ public final class JdbcFailoverRepository implements FailoverRepository {
     UUID noId = new UUID(0, 0);
     String[] none = {};
     statements.update(
-        CLAIM, token, noId, -1L, noId, noId, noId, noId, "", "", null, noId, "", 0, "", "", none,
-        none, none, false, null, null, null, null, none, "");
+        CLAIM, token, noId, -1L, 0L, noId, noId, noId, noId, "", "", null, noId, "", 0, "", "",
+        none, none, none, false, null, null, null, null, none, "");
     steps.dryRun(token, noId);
     statements.update(PUBLISH, token, noId, false, noId, noId);
     statements.update(COMPLETE, token, "COMPLETED", null, noId);

@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -22,6 +23,7 @@ import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.PromotionTimeoutException;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -396,5 +398,20 @@ public final class JdbcNodeOperations implements NodeOperations {
   @Override
   public void reattach(Node standby, String upstream) throws NodeOperationException {
     conninfoEditor.restore(standby, upstream);
+  }
+
+  @Override
+  public Optional<Lsn> setManagedStandbys(
+      Node node, ServerState observed, String names, Authorization authorization)
+      throws NodeOperationException {
+    return sql.onNewConnection(
+        node,
+        session ->
+            ManagedStandbyWriter.write(
+                session,
+                observed.inRecovery(),
+                observed.synchronousStandbyNames(),
+                names,
+                authorization));
   }
 }

@@ -42,6 +42,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */
@@ -52,6 +53,21 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
       where relname in ('cluster', 'failover', 'failover_step', 'open_incident', 'stray_fence',
                         'vote', 'lost_standby')
       """;
+
+  @Test
+  void quorumChangesAndFailoversExcludeEachOther() throws Exception {
+    SynchronousQuorum quorum = new SynchronousQuorum(1, old.id(), 1, List.of("heir"), true);
+    assertRefused(() -> ledger(second).recordQuorum(cluster(), quorum, first.token()));
+    ledger(first).recordQuorum(cluster(), quorum, first.token());
+    ledger(first).recordQuorum(cluster(), null, first.token());
+
+    assertRefused(() -> ledger(first).recordQuorum(cluster(), quorum, first.token()));
+    assertRefused(() -> claim(first));
+
+    control.execute("update cluster set quorum_revision = 0");
+    claim(first);
+    assertRefused(() -> ledger(first).recordQuorum(electorate(1).cluster(), quorum, first.token()));
+  }
 
   @Test
   void oneInstanceLeadsUntilItReleasesTheLease() throws SQLException {

@@ -11,8 +11,13 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.NodeOperations.PermanentFenceResult;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.internal.LabServers;
@@ -274,5 +279,40 @@ final class ConfigurationFenceIT extends OldPrimary {
       assertThat(closed.tried()).isEqualTo(CommitProbe.CommitOutcome.HELD);
       assertThat(closed.unheld()).isFalse();
     }
+  }
+
+  @Test
+  void laterChangeOrFenceStopsSuspendedListWriter() throws Exception {
+    String list = ManagedStandbyNames.of(List.of("b"));
+    assertThatThrownBy(
+            () -> writeList("", "", () -> assertThat(writeList("", list, () -> {})).isPresent()))
+        .isInstanceOf(NodeOperationException.class);
+    assertThat(ask(old, "show synchronous_standby_names")).isEqualTo(list);
+
+    assertThatThrownBy(() ->
+            writeList(
+                list,
+                "",
+                () -> {
+                  throw new NodeOperationException(false, "not the leader");
+                }))
+        .hasMessageContaining("not the leader");
+    assertThatThrownBy(() -> writeList(list, "", () -> servers.fence(node(old))))
+        .isInstanceOf(NodeOperationException.class);
+    servers.unfence(node(old));
+    assertThat(ask(old, "show synchronous_standby_names")).isEqualTo(list);
+
+    execute(old, "alter system set synchronous_standby_names = 'mine'");
+    assertThatThrownBy(() -> writeList(list, "", () -> {}))
+        .hasMessageContaining("was changed in the meantime");
+  }
+
+  private Optional<Lsn> writeList(
+      String before, String names, NodeOperations.Authorization authorization)
+      throws NodeOperationException {
+    return new NodeSql(connections, _ -> false)
+        .onNewConnection(
+            node(old),
+            session -> ManagedStandbyWriter.write(session, false, before, names, authorization));
   }
 }

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
@@ -42,6 +43,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.postgres.SynchronousChoice;
 import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.failoverdashboard.regions.domain.TopologyWalker;
 import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
@@ -229,23 +231,25 @@ class ServersOfOthersIT {
   /** The program's own role has another synchronous_commit than the server. */
   @Test
   void commitsWaitForTheNodesOfTodayUntilWhatWasThereBeforeIsGivenBack() throws Exception {
-    String names = waiting.enable("orders", ANN);
-    assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-ap\")");
+    String names = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    assertThat(names).isEqualTo(ManagedStandbyNames.of(List.of("orders-us", "orders-ap")));
     assertThat(cluster.policy().maxLossBytes()).isZero();
     for (LabNode node : lab.nodes().subList(0, 3)) {
       awaitAnswer(node, "show synchronous_commit", "on");
-      awaitAnswer(node, "show " + NAMES, names);
+      awaitAnswer(node, "show " + NAMES, managedList(node));
     }
 
     cluster = cluster("eu", "us", "sa").with(cluster.policy());
-    names = waiting.enable("orders", ANN);
-    assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-sa\")");
-    awaitAnswer(primary(), "show " + NAMES, names);
+    names = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    assertThat(names).isEqualTo(managedList(primary()));
+    awaitAnswer(lab.node("orders-sa"), "show " + NAMES, managedList(lab.node("orders-sa")));
+    // The leader instance changes an existing managed list.
+    assertThat(ask(primary(), "show " + NAMES)).contains("orders-ap");
 
     set(lab.node("orders-us"), NAMES, "chosen");
-    assertThatThrownBy(() -> waiting.enable("orders", ANN))
+    assertThatThrownBy(() -> waiting.enable("orders", SynchronousChoice.DEFAULT, ANN))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("= 'chosen' already");
+        .hasMessageContaining("= 'chosen', which was not changed");
 
     assertThat(waiting.revert("orders", ANN))
         .contains(
@@ -280,12 +284,12 @@ class ServersOfOthersIT {
       assertThat(ask(node, "show " + NAMES)).isEqualTo(byHand);
     }
 
-    String ordered = waiting.enable("orders", ANN);
+    String ordered = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
     assertThat(ordered).isNotEqualTo(byHand);
     for (LabNode node : servers) {
-      awaitAnswer(node, "show " + NAMES, ordered);
+      awaitAnswer(node, "show " + NAMES, managedList(node));
     }
-    waiting.enable("orders", ANN);
+    waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
     waiting.revert("orders", ANN);
     for (LabNode node : servers) {
       awaitAnswer(node, "show " + NAMES, byHand);
@@ -295,7 +299,7 @@ class ServersOfOthersIT {
   /** Once it is a standby again it has the list that its fence stands for. */
   @Test
   void nothingIsGivenBackWhileAServerIsFenced() throws Exception {
-    String names = waiting.enable("orders", ANN);
+    String names = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
     set(lab.node("orders-us"), NAMES, "\"failover-dashboard: nobody, instead of it\"");
 
     assertThatThrownBy(() -> waiting.revert("orders", ANN))
@@ -312,7 +316,7 @@ class ServersOfOthersIT {
   void whatSomebodyChangedSinceTheOrderStays() throws Exception {
     LabNode emptied = lab.node("orders-us");
     set(primary(), "synchronous_commit", "off");
-    waiting.enable("orders", ANN);
+    waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
     awaitAnswer(primary(), "show synchronous_commit", "on");
     set(primary(), "synchronous_commit", "remote_apply");
     set(emptied, NAMES, "");
@@ -384,5 +388,13 @@ class ServersOfOthersIT {
     execute(node, "alter system set " + setting + " = '" + value.replace("'", "''") + "'");
     execute(node, "select pg_reload_conf()");
     awaitAnswer(node, "show " + setting, value);
+  }
+
+  private String managedList(LabNode node) {
+    return ManagedStandbyNames.of(
+        cluster.nodes().stream()
+            .map(Node::name)
+            .filter(name -> !name.equals(node.name()))
+            .toList());
   }
 }

@@ -57,6 +57,11 @@ public interface Inventory {
    */
   void published(ClusterId cluster, long term, NodeId primary);
 
+  /** Makes a quorum that this instance has just stored visible. */
+  default void quorumRecorded(ClusterId cluster, SynchronousQuorum quorum) {
+    refresh();
+  }
+
   /** Fired as a CDI event after the {@link Inventory} changes. */
   record InventoryChanged() {}
 }

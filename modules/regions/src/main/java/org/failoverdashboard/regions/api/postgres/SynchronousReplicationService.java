@@ -10,15 +10,15 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 public interface SynchronousReplicationService {
   /**
    * Sets each standby's application name to its node name, enables synchronous replication on every
-   * server (the primary last), and sets the allowed data loss to zero. Calling it again updates the
-   * servers to the current node list.
+   * server (the primary last), and sets the allowed data loss to zero. The leader instance
+   * maintains the lists from then on.
    *
-   * @return the new {@code synchronous_standby_names}
+   * @return the primary's new {@code synchronous_standby_names}
    * @throws NotInInventoryException if the cluster does not exist
    * @throws InventoryConflictException if a precondition fails; commit behavior is then unchanged
    * @throws InvalidInputException if a server rejects the connection or a setting
    */
-  String enable(String cluster, Actor by) throws InterruptedException;
+  String enable(String cluster, SynchronousChoice choice, Actor by) throws InterruptedException;
 
   /**
    * Restores the server settings (the primary first) and the data loss limit that {@link #enable}

@@ -15,10 +15,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
@@ -31,8 +34,12 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
+import org.failoverdashboard.regions.api.postgres.SynchronousChoice;
 import org.failoverdashboard.regions.api.postgres.SynchronousReplicationService;
 import org.failoverdashboard.regions.domain.SynchronousReplicationPlan;
 import org.failoverdashboard.regions.domain.SynchronousReplicationPlan.Server;
@@ -75,7 +82,8 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   private final ServerConnector connector = new ServerConnector();
 
   @Override
-  public String enable(String name, Actor by) throws InterruptedException {
+  public String enable(String name, SynchronousChoice choice, Actor by)
+      throws InterruptedException {
     Cluster cluster = cluster(name);
     List<Server> servers = new ArrayList<>();
     ReplacedSettings before = new ReplacedSettings(control);
@@ -90,7 +98,12 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
                 return inspect(node, server);
               }));
     }
-    SynchronousReplicationPlan plan = SynchronousReplicationPlan.of(servers);
+    boolean managed = cluster.policy().managesSynchronousStandbys();
+    SynchronousReplicationPlan plan =
+        SynchronousReplicationPlan.of(servers, managed || choice.onNoStandby() != null);
+    Cluster wanted = choice.applyTo(cluster);
+    Node primary = cluster.node(plan.primary()).orElseThrow();
+    String names = ManagedStandbyNames.of(wanted.eligibleStandbys(primary));
     if (servers.stream().allMatch(server -> server.names().isBlank())) {
       before.forget(cluster.id());
     }
@@ -100,7 +113,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         "cluster.waits_for_standbys",
         by,
         "requested synchronous replication on every server.",
-        Map.of(NAMES, plan.names(), "renamed", plan.renamed()));
+        Map.of(NAMES, names, "renamed", plan.renamed()));
     for (String standby : plan.renamed()) {
       Node node = cluster.node(standby).orElseThrow();
       at(
@@ -111,16 +124,19 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
             return standby;
           });
     }
-    Node primary = cluster.node(plan.primary()).orElseThrow();
-    awaitStandbys(cluster, primary, plan);
+    awaitStandbys(
+        primary,
+        cluster.promotableExcept(primary).stream().map(Node::name).toList(),
+        plan.streaming());
+    awaitStandbys(primary, wanted.eligibleStandbys(primary), 1);
     for (Node node : cluster.nodes()) {
       if (!node.equals(primary)) {
-        enableOn(node, plan);
+        enableOn(node, plan, wanted);
       }
     }
-    enableOn(primary, plan);
-    allowLoss(name, 0, by);
-    return plan.names();
+    enableOn(primary, plan, wanted);
+    changePolicy(name, now -> choice.applyTo(now).policy(), by);
+    return names;
   }
 
   private Cluster cluster(String name) {
@@ -157,7 +173,11 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
       throws SQLException {
     Map<String, @Nullable String> replaced = new HashMap<>();
     String names = SystemSettings.written(server, NAMES);
-    replaced.put(NAMES, names != null && ordered && isOurs(names) ? null : names);
+    replaced.put(
+        NAMES,
+        names != null && (ordered ? isOurs(names) : ManagedStandbyNames.isManaged(names))
+            ? null
+            : names);
     if (SystemSettings.commitsEarly(server)) {
       replaced.put(COMMIT, SystemSettings.written(server, COMMIT));
     }
@@ -165,7 +185,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   private static boolean isOurs(String names) {
-    return QuorumStandbyNames.nodes(names).isPresent();
+    return QuorumStandbyNames.nodes(names).isPresent() || ManagedStandbyNames.isManaged(names);
   }
 
   /** Records the request and its user before any server is changed. */
@@ -194,21 +214,17 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   /** All writes would block if the primary waited for names that no standby uses. */
-  private void awaitStandbys(Cluster cluster, Node primary, SynchronousReplicationPlan plan)
+  private void awaitStandbys(Node primary, List<String> standbys, int required)
       throws InterruptedException {
-    String[] names =
-        cluster.nodes().stream()
-            .filter(node -> node.promotion() != Promotion.NEVER)
-            .map(Node::name)
-            .toArray(String[]::new);
+    String[] names = standbys.toArray(String[]::new);
     long limit = time.nanoTime() + CONNECTED_ANEW.toNanos();
     int streaming = at(primary, server -> streaming(server, names));
-    while (streaming < plan.streaming()) {
+    while (streaming < required) {
       if (time.nanoTime() > limit) {
         throw new InventoryConflictException(
             "",
-            "Synchronous replication needs %d standbys, but only %d stream from %s under their node names. It was not enabled. Check the logs of the other standbys and try again."
-                .formatted(plan.streaming(), streaming, primary.name()));
+            "Synchronous replication needs %d of the standbys %s, but only %d stream from %s under their node names. It was not enabled. Check the logs of the other standbys and try again."
+                .formatted(required, String.join(", ", standbys), streaming, primary.name()));
       }
       time.sleep(POLL);
       streaming = at(primary, server -> streaming(server, names));
@@ -220,13 +236,18 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   /** Checks the setting again, because the node may have been fenced through it in the meantime. */
-  private void enableOn(Node node, SynchronousReplicationPlan plan) {
+  private void enableOn(Node node, SynchronousReplicationPlan plan, Cluster wanted) {
     at(
         node,
         server -> {
           String now = SystemSettings.inForce(server, NAMES);
           SynchronousReplicationPlan.requireReplaceable(node.name(), now, plan.names());
-          SystemSettings.alter(server, NAMES, plan.names());
+          // Only the leader instance may change a managed list, because it must record the change
+          // first.
+          if (!ManagedStandbyNames.isManaged(now)) {
+            SystemSettings.alter(
+                server, NAMES, ManagedStandbyNames.of(wanted.eligibleStandbys(node)));
+          }
           if (SystemSettings.commitsEarly(server)) {
             SystemSettings.alter(server, COMMIT, WAITING);
           }
@@ -253,8 +274,12 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
     }
     lists.forEach(JdbcSynchronousReplicationService::requireNoFence);
     ReplacedSettings replaced = new ReplacedSettings(control);
-    Before before = replaced.of(cluster.id()).orElse(null);
-    if (before == null) {
+    Optional<Before> saved = replaced.of(cluster.id());
+    Before before = saved.orElse(new Before(0, Map.of()));
+    boolean managed =
+        cluster.policy().managesSynchronousStandbys()
+            || lists.values().stream().anyMatch(ManagedStandbyNames::isManaged);
+    if (saved.isEmpty() && !managed) {
       return lists.entrySet().stream()
           .map(list -> stays(list.getKey(), NAMES, list.getValue()))
           .toList();
@@ -265,13 +290,29 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         by,
         "requested a return to the previous replication settings.",
         Map.of("nodes", lists.keySet().stream().sorted().toList()));
+    if (managed) {
+      changePolicy(
+          name,
+          now ->
+              now.policy()
+                  .with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE)
+                  .with(PolicyField.ON_NO_STANDBY, NoStandbyAction.BLOCK),
+          by);
+      replaced.withdrawQuorum(cluster.id());
+    }
     List<String> said = new ArrayList<>();
     for (Node node : primaryFirst) {
+      String list = lists.getOrDefault(node.name(), "");
+      if (saved.isEmpty() && !ManagedStandbyNames.isReplaceable(list)) {
+        said.add(stays(node.name(), NAMES, list));
+        continue;
+      }
       Map<String, @Nullable String> was = before.servers().getOrDefault(node.name(), Map.of());
       said.addAll(at(node, server -> restore(node, server, was)));
     }
     if (cluster.policy().maxLossBytes() == 0 && before.maxLossBytes() > 0) {
-      allowLoss(name, before.maxLossBytes(), by);
+      changePolicy(
+          name, now -> now.policy().with(PolicyField.MAX_LOSS_BYTES, before.maxLossBytes()), by);
       said.add("Restored max_loss_bytes = %d in the policy.".formatted(before.maxLossBytes()));
     }
     replaced.forget(cluster.id());
@@ -297,12 +338,13 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   /** Leaves both settings unchanged if a user has set a different list since. */
   private static List<String> restore(
       Node node, Connection server, Map<String, @Nullable String> was) throws SQLException {
+    Sql.one(server, ManagedStandbyNames.TERMINATE_WRITERS, row -> row.getInt(1));
     String names = list(server);
     if (!names.isBlank() && !isOurs(names)) {
       return List.of(stays(node.name(), NAMES, names));
     }
     List<String> said = new ArrayList<>();
-    if (!names.isBlank()) {
+    if (!names.isBlank() || !requireNonNullElse(was.get(NAMES), "").isBlank()) {
       said.add(restore(node, server, NAMES, was.get(NAMES)));
     }
     if (was.containsKey(COMMIT)) {
@@ -331,9 +373,9 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   /** Reloads the policy, which may have changed while the standbys reconnected. */
-  private void allowLoss(String name, long bytes, Actor by) {
+  private void changePolicy(String name, Function<Cluster, Policy> change, Actor by) {
     Cluster now = cluster(name);
-    PolicyForm policy = PolicyForm.of(now.policy()).with(PolicyField.MAX_LOSS_BYTES, bytes);
+    PolicyForm policy = PolicyForm.of(change.apply(now));
     editor.edit(
         new InventoryEdit.ReplacePolicy(name, now.version(), policy),
         new InventoryEditor.Options(false, false),

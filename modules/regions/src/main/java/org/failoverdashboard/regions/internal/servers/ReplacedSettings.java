@@ -51,6 +51,15 @@ record ReplacedSettings(DataSource control) {
         connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
   }
 
+  /**
+   * Records that no standby is guaranteed to hold the commits, before a managed list is removed.
+   */
+  void withdrawQuorum(ClusterId cluster) {
+    String sql =
+        "update cluster set quorum_revision = quorum_revision + 1, quorum_primary = null, quorum_standbys = '{}', quorum_settled = false where id = ?";
+    run(connection -> Sql.update(connection, sql, cluster.value()));
+  }
+
   void forget(ClusterId cluster) {
     String sql = "delete from replaced_settings where cluster_id = ?";
     run(connection -> Sql.update(connection, sql, cluster.value()));

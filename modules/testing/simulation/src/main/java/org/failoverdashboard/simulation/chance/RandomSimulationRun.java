@@ -55,6 +55,52 @@ public final class RandomSimulationRun {
     }
   }
 
+  /** Runs a cluster with managed synchronous replication whose members change during the faults. */
+  public static SimulationStats runManaged(long seed) {
+    RandomSimulationRun run = new RandomSimulationRun(seed, DisabledSafeguard.NONE);
+    SimulationRunSpec spec = RandomSpec.drawManaged(seed, run.random);
+    try (SimulationRun simulation = new SimulationRun(spec, DisabledSafeguard.NONE)) {
+      run.planMembershipChanges(simulation, spec);
+      run.live(simulation, spec);
+      simulation.tally().world(simulation.scheduler().done(), simulation);
+      return simulation.tally();
+    }
+  }
+
+  private void planMembershipChanges(SimulationRun simulation, SimulationRunSpec spec) {
+    ClusterSpec cluster = spec.clusters().getFirst();
+    for (int i = random.nextInt(1, 5); i > 0; i--) {
+      String node = cluster.names().get(random.nextInt(cluster.names().size()));
+      Duration removed = Duration.ofMillis(random.nextInt(1_000, 14_000));
+      simulation
+          .scheduler()
+          .after(
+              removed,
+              () -> {
+                if (simulation.server(node).standby()
+                    && !simulation.published(cluster).name().equals(node)
+                    && simulation.recorded(cluster).nodes().size() > 1) {
+                  simulation.setMember(cluster, node, false);
+                }
+              });
+      simulation
+          .scheduler()
+          .after(
+              removed.plusMillis(random.nextInt(1, 13_000)),
+              () -> simulation.setMember(cluster, node, true));
+    }
+    // The other faults mostly come before the first change of the list.
+    for (int i = 0; i < 3; i++) {
+      Fault fault = random.nextBoolean() ? grave() : any();
+      About about = About.draw(new Fault.Draw(spec.clusters(), spec.observers()), random);
+      simulation
+          .scheduler()
+          .after(
+              QUIET.plusMillis(random.nextInt(3_000, 20_000)),
+              () -> begin(simulation, fault, about));
+    }
+  }
+
   private SimulationStats run() {
     SimulationRunSpec spec = RandomSpec.draw(seed, random);
     try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {

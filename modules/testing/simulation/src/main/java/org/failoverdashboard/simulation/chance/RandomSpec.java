@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.simulation.observer.Policies;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
@@ -56,5 +58,23 @@ final class RandomSpec {
 
   static int pick(SplittableRandom random, int... values) {
     return values[random.nextInt(values.length)];
+  }
+
+  /** Draws one cluster with managed synchronous replication in up to three regions. */
+  static SimulationRunSpec drawManaged(long seed, SplittableRandom random) {
+    int nodes = pick(random, 2, 3, 3, 4, 4, 5);
+    ClusterSpec cluster =
+        ClusterSpec.of(
+                "orders", nodes, SynchronousNames.NONE, Policies.of(1, 0, Duration.ofSeconds(2)))
+            .over(random.ints(nodes, 0, 3).mapToObj(i -> "region-" + i).toArray(String[]::new))
+            .managed(
+                random.nextInt(3) == 0 ? SynchronousGoal.NODE : SynchronousGoal.REGION,
+                random.nextBoolean() ? NoStandbyAction.BLOCK : NoStandbyAction.CONTINUE);
+    return new SimulationRunSpec(
+        seed,
+        List.of(cluster),
+        random.nextInt(1, 4),
+        Duration.ofMillis(pick(random, 1, 2, 10, 40)),
+        Duration.ofMillis(pick(random, 0, 5, 50)));
   }
 }

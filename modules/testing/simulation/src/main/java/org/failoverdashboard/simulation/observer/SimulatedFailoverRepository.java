@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.failoverdashboard.core.api.Decision;
@@ -30,11 +31,13 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.records.ControlStatements;
 import org.failoverdashboard.simulation.records.ControlTables;
 import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
+import org.jspecify.annotations.Nullable;
 
 /** Implements an instance's failover repository on the simulated control database. */
 final class SimulatedFailoverRepository implements FailoverRepository, Voters {
@@ -49,6 +52,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   private final SimulatedControlDatabase control;
   private final ControlStatements sql;
   private final Published published;
+  private final BiConsumer<ClusterId, SynchronousQuorum> quorumRecorded;
   private final Supplier<Collection<Cluster>> remembered;
   private final DisabledSafeguard disabledSafeguard;
 
@@ -58,6 +62,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
       SimulatedControlDatabase control,
       ControlStatements sql,
       Published published,
+      BiConsumer<ClusterId, SynchronousQuorum> quorumRecorded,
       Supplier<Collection<Cluster>> remembered,
       DisabledSafeguard disabledSafeguard) {
     this.process = process;
@@ -65,6 +70,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
     this.control = control;
     this.sql = sql;
     this.published = published;
+    this.quorumRecorded = quorumRecorded;
     this.remembered = remembered;
     this.disabledSafeguard = disabledSafeguard;
   }
@@ -190,6 +196,15 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   @Override
   public Map<ClusterId, NodeId> promoting() throws FailoverLogException {
     return read(sql::promoting);
+  }
+
+  @Override
+  public void recordQuorum(Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
+      throws FailoverLogException {
+    change(tables -> sql.recordQuorum(tables, cluster, quorum, holder, token));
+    if (quorum != null) {
+      quorumRecorded.accept(cluster.id(), quorum);
+    }
   }
 
   @Override

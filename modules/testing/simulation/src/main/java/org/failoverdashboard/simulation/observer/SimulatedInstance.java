@@ -2,10 +2,13 @@ package org.failoverdashboard.simulation.observer;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.ControlDatabase;
@@ -35,6 +38,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.records.ControlTables;
@@ -62,6 +66,7 @@ public final class SimulatedInstance {
   private final PendingWorkDispatcher workDispatcher;
   private final RejoinCoordinator rejoinCoordinator;
   private final Map<ClusterId, ClusterSupervisor> supervised = new LinkedHashMap<>();
+  private final Set<NodeId> monitored = new HashSet<>();
 
   /**
    * @param run how many runs of the program there were on that host, this one included
@@ -85,6 +90,7 @@ public final class SimulatedInstance {
             around.control(),
             around.statements(),
             memory::published,
+            memory::quorumRecorded,
             memory::clusters,
             around.sabotage());
     this.emitter = new EventEmitter(around.events(), this::newId, process.time());
@@ -161,6 +167,7 @@ public final class SimulatedInstance {
   /** Watches and supervises a cluster of which it did not know. */
   private void begin(Cluster cluster) {
     if (supervised.containsKey(cluster.id())) {
+      monitorNewNodes(cluster);
       return;
     }
     SupervisorContext supervisorContext =
@@ -196,7 +203,14 @@ public final class SimulatedInstance {
             one.run(unexpected -> {
               throw unexpected;
             }));
+    monitorNewNodes(cluster);
+  }
+
+  private void monitorNewNodes(Cluster cluster) {
     for (Node node : cluster.nodes()) {
+      if (!monitored.add(node.id())) {
+        continue;
+      }
       ExitEvidence evidence = new ExitEvidence();
       NodeMonitor monitor =
           new NodeMonitor(
@@ -374,7 +388,7 @@ public final class SimulatedInstance {
       for (Cluster cluster : read) {
         Cluster known = clusters.get(cluster.id());
         if (known == null || known.term() <= cluster.term()) {
-          take(cluster);
+          take(known == null ? cluster : cluster.withLatest(known.quorum()));
         }
       }
     }
@@ -384,6 +398,10 @@ public final class SimulatedInstance {
       if (known != null && known.term() <= term) {
         take(known.withTerm(term, primary));
       }
+    }
+
+    void quorumRecorded(ClusterId id, SynchronousQuorum quorum) {
+      take(Objects.requireNonNull(clusters.get(id)).withLatest(quorum));
     }
 
     Collection<Cluster> clusters() {

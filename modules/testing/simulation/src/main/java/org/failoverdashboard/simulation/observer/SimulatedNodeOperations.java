@@ -2,6 +2,7 @@ package org.failoverdashboard.simulation.observer;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -9,11 +10,14 @@ import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
+import org.failoverdashboard.simulation.postgres.SynchronousNames;
 
 /**
  * Implements node operations on simulated servers, mirroring the production SQL statement by
@@ -278,6 +282,28 @@ final class SimulatedNodeOperations implements NodeOperations {
   public void reattach(Node standby, String upstream) throws NodeOperationException {
     uninterrupted(
         standby, server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST, "")));
+  }
+
+  @Override
+  public Optional<Lsn> setManagedStandbys(
+      Node node, ServerState observed, String names, Authorization authorization)
+      throws NodeOperationException {
+    int session =
+        uninterrupted(
+            node,
+            server -> {
+              String now = server.settings().synchronous().setting();
+              if (server.standby() != observed.inRecovery()
+                  || !(now.equals(observed.synchronousStandbyNames()) || now.equals(names))) {
+                throw new NodeException(FailureKind.ERROR, "its role or setting has changed");
+              }
+              return server.openSettingSession();
+            });
+    authorization.require();
+    Lsn position =
+        uninterrupted(
+            node, server -> server.setSynchronous(session, SynchronousNames.managed(names)));
+    return observed.inRecovery() || names.isEmpty() ? Optional.empty() : Optional.of(position);
   }
 
   private boolean setUpstream(FailoverStep step, SimulatedServer server, String upstream) {

@@ -36,6 +36,7 @@ public final class SimulatedServer {
   private final SimulatedWalReceiver receiver;
   private final PendingCommits commits;
   private final AlteredSettings settings = new AlteredSettings();
+  private int settingSession;
   private final Set<ServerSession> sessions = new LinkedHashSet<>();
   private final List<Runnable> frozen = new ArrayList<>();
   private Life life = Life.RUNNING;
@@ -502,5 +503,22 @@ public final class SimulatedServer {
     standby = true;
     settings.upstream(primary.name());
     receiver.started();
+  }
+
+  /** Starts a session that changes the synchronous standbys, and terminates any earlier one. */
+  public int openSettingSession() {
+    return ++settingSession;
+  }
+
+  /**
+   * Changes the synchronous standbys, unless a later session or a fence has terminated this one.
+   */
+  public Lsn setSynchronous(int session, SynchronousNames names) throws NodeException {
+    if (session != settingSession || settings.readOnly()) {
+      throw new NodeException(FailureKind.RESET, "the session was terminated");
+    }
+    settings.synchronous(names);
+    commits().release();
+    return position();
   }
 }

@@ -4,7 +4,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 
 /**
  * Models {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2) independently of the
@@ -36,6 +38,9 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
 
   /** As in {@code postgresql.conf}. */
   public String setting() {
+    if (names.contains(ManagedStandbyNames.MARKER)) {
+      return "ANY 1 (\"" + String.join("\", \"", names) + "\")";
+    }
     if (!names.isEmpty() && names.getFirst().startsWith("\"")) {
       return names.getFirst();
     }
@@ -59,5 +64,18 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
             ? listed.stream().sorted(Comparator.reverseOrder()).limit(count)
             : listed.stream().limit(count);
     return deciding.min(Comparator.naturalOrder()).orElse(0);
+  }
+
+  /** Parses an empty or managed setting. */
+  public static SynchronousNames managed(String setting) {
+    return setting.isEmpty()
+        ? NONE
+        : any(
+            1,
+            Pattern.compile("\"([^\"]+)\"")
+                .matcher(setting)
+                .results()
+                .map(it -> it.group(1))
+                .toList());
   }
 }

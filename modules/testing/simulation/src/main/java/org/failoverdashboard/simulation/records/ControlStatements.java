@@ -24,6 +24,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,10 @@ public final class ControlStatements {
     boolean next =
         !termsCompared
             || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
-    boolean ours = next && !now.paused();
+    boolean ours =
+        next
+            && !now.paused()
+            && now.quorumRevision() <= preFailoverTopology.cluster().quorumRevision();
     if (!ours || !held(tables, holder, token)) {
       return false;
     }
@@ -161,6 +165,27 @@ public final class ControlStatements {
     Optional<FailoverRow> row = running(tables, claim, holder);
     row.ifPresent(FailoverRow::awaitStandby);
     return row.isPresent();
+  }
+
+  public boolean recordQuorum(
+      ControlTables tables,
+      Cluster cluster,
+      @Nullable SynchronousQuorum quorum,
+      String holder,
+      long token) {
+    Cluster now = tables.cluster(cluster.id());
+    boolean allowed =
+        now.term() == cluster.term()
+            && Objects.equals(now.primary(), cluster.primary())
+            && now.version() == cluster.version()
+            && !now.paused()
+            && !running(tables, now.id())
+            && held(tables, holder, token)
+            && (quorum == null || now.quorumRevision() < quorum.revision());
+    if (allowed) {
+      tables.change(now.withLatest(quorum));
+    }
+    return allowed;
   }
 
   public boolean intendFence(

@@ -278,6 +278,7 @@ final class ClusterInvariantChecker {
               .formatted(server.name(), term, promoting.name()));
     }
     if (spec.synchronous().count() == 0
+        && !spec.cluster().policy().managesSynchronousStandbys()
         && spec.cluster().policy().maxLossBytes() == 0
         && !switchover
         && !outOfHands) {
@@ -325,7 +326,11 @@ final class ClusterInvariantChecker {
 
   /** As the records have it now: an operator may have changed it. */
   private Node node(SimulatedServer server) {
-    return ground.recorded().node(server.name()).orElseThrow();
+    return ground
+        .recorded()
+        .node(server.name())
+        .or(() -> spec.cluster().node(server.name()))
+        .orElseThrow();
   }
 
   private String name(NodeId id) {

@@ -10,7 +10,10 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 
 /**
@@ -82,13 +85,25 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
 
   static Cluster with(Cluster cluster, List<Node> nodes, boolean paused) {
     return new Cluster(
-        cluster.id(),
-        cluster.name(),
-        cluster.policy(),
-        nodes,
-        cluster.term(),
-        cluster.primary(),
-        paused,
-        cluster.version() + 1);
+            cluster.id(),
+            cluster.name(),
+            cluster.policy(),
+            nodes,
+            cluster.term(),
+            cluster.primary(),
+            paused,
+            cluster.version() + 1)
+        .withLatest(cluster.quorum());
+  }
+
+  /** Returns this cluster with managed synchronous replication. */
+  public ClusterSpec managed(SynchronousGoal goal, NoStandbyAction action) {
+    return new ClusterSpec(
+        cluster.with(
+            cluster
+                .policy()
+                .with(PolicyField.SYNCHRONOUS_GOAL, goal)
+                .with(PolicyField.ON_NO_STANDBY, action)),
+        synchronous);
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -143,7 +144,7 @@ public final class SimulationRun
   public SimulatedServer published(ClusterSpec spec) {
     Cluster now = recorded(spec);
     NodeId primary = Objects.requireNonNull(now.primary());
-    return server(now.node(primary).orElseThrow().name());
+    return server(spec.cluster().node(primary).orElseThrow().name());
   }
 
   public Cluster recorded(ClusterSpec spec) {
@@ -319,7 +320,7 @@ public final class SimulationRun
   }
 
   private NodeId recordedNode(ClusterSpec spec, String name) {
-    return recorded(spec).node(name).orElseThrow().id();
+    return spec.cluster().node(name).orElseThrow().id();
   }
 
   /** That observer's host stands in a region, and says so. */
@@ -355,6 +356,23 @@ public final class SimulationRun
             .map(node -> node.name().equals(name) ? node.withMaintenance(on) : node)
             .toList();
     tables.change(ClusterSpec.with(now, nodes, now.paused()));
+  }
+
+  /** Adds a node to the inventory or removes it. Its server keeps running. */
+  public void setMember(ClusterSpec spec, String name, boolean member) {
+    Cluster now = recorded(spec);
+    List<Node> nodes =
+        spec.cluster().nodes().stream()
+            .flatMap(node ->
+                (node.name().equals(name)
+                        ? Optional.of(node).filter(_ -> member)
+                        : now.node(node.id()))
+                    .stream())
+            .toList();
+    fault(
+        name,
+        member ? "added to the inventory:" : "removed from the inventory:",
+        () -> tables().change(ClusterSpec.with(now, nodes, now.paused())));
   }
 
   /** Cuts everything between the two, or only what goes one way. */
@@ -514,7 +532,7 @@ public final class SimulationRun
 
   @Override
   public void published(Cluster cluster, NodeId primary, String why) {
-    String name = cluster.node(primary).map(Node::name).orElseThrow();
+    String name = booksOf(cluster).spec().cluster().node(primary).map(Node::name).orElseThrow();
     trace.add("records", name + " is " + why + " in term " + cluster.term());
     booksOf(cluster).published(cluster, primary, why);
   }

@@ -1,0 +1,76 @@
+package org.failoverdashboard.core.supervise;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which standbys confirm WAL to the primary. A connection alone proves nothing, because the
+ * sender of an unreachable standby stays in the state streaming until {@code wal_sender_timeout}.
+ */
+final class StandbyAvailability {
+  /** The largest lag with which a standby is added. Commits may have to wait for that much WAL. */
+  private static final long MAX_LAG_BYTES = 16L << 20;
+
+  private record Progress(@Nullable Lsn flushed, long atNanos, boolean caughtUp) {}
+
+  private final Map<String, Progress> progress = new HashMap<>();
+
+  /** Starts over, so that the standbys get time to reconnect after an outage of the primary. */
+  void reset() {
+    progress.clear();
+  }
+
+  /**
+   * Returns the listed standbys that made progress recently, and the others that have caught up.
+   *
+   * @param probedNanos when the primary was in that state
+   */
+  Set<String> update(ClusterObservations seen, ServerState primary, long probedNanos) {
+    Policy policy = seen.cluster().policy();
+    long timeout = Math.max(policy.writeStallLimit().toNanos(), policy.silenceLimit().toNanos());
+    SynchronousSetting listed = SynchronousSetting.of(primary.synchronousStandbyNames());
+    progress.keySet().removeIf(name -> seen.cluster().node(name).isEmpty());
+    Set<String> available = new HashSet<>();
+    for (NodeObservations standby : seen.others()) {
+      String name = standby.node().name();
+      Progress now = advance(standby, primary, probedNanos);
+      progress.put(name, now);
+      if (probedNanos - now.atNanos() < timeout && (listed.counts(name) || now.caughtUp())) {
+        available.add(name);
+      }
+    }
+    return available;
+  }
+
+  private Progress advance(NodeObservations standby, ServerState primary, long probedNanos) {
+    String name = standby.node().name();
+    Progress before = progress.get(name);
+    Lsn flushed =
+        primary.senders().stream()
+            .filter(it -> it.name().equals(name) && it.state().equals("streaming"))
+            .map(ServerState.Sender::flushed)
+            .max(Comparator.naturalOrder())
+            .orElse(null);
+    if (flushed == null) {
+      return new Progress(
+          null,
+          before == null ? standby.unusableSince().orElse(probedNanos) : before.atNanos(),
+          false);
+    }
+    long lag = primary.position().bytesAheadOf(flushed);
+    if (lag <= 0 || (before != null && !flushed.equals(before.flushed()))) {
+      return new Progress(flushed, probedNanos, lag <= MAX_LAG_BYTES);
+    }
+    return before == null ? new Progress(flushed, probedNanos, false) : before;
+  }
+}

@@ -1,0 +1,259 @@
+package org.failoverdashboard.core.supervise;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.domain.ManagedQuorumRules;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maintains {@code synchronous_standby_names} on every node, following {@link ManagedQuorumRules}.
+ * A standby gets the list that it needs after a promotion, so a failover writes no setting.
+ *
+ * <p>Only the supervisor thread calls it. Changes run in the background, one per node. An
+ * interrupted change is repeated from its first step, by this or any other instance.
+ */
+final class SynchronousStandbyManager {
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
+
+  /** A setting that the primary has applied under that revision of the record. */
+  private record Applied(long revision, String names, Lsn position) {}
+
+  @FunctionalInterface
+  private interface Change {
+    void run() throws NodeOperationException, InterruptedException;
+  }
+
+  /** The background work on one node. The task uses the timer only while it is running. */
+  private final class Worker {
+    private final RetryTimer retry = new RetryTimer(context.time());
+    private volatile boolean running;
+    private ParallelExecutor.@Nullable Pending<Node> task;
+
+    void start(Node node, Change change) {
+      running = true;
+      task =
+          context
+              .together()
+              .begin(
+                  List.of(node),
+                  _ -> {
+                    try {
+                      retry.backOff();
+                      change.run();
+                      retry.reset();
+                    } catch (NodeOperationException error) {
+                      context.errors().failed("update synchronous_standby_names", error);
+                    } finally {
+                      running = false;
+                    }
+                    return node;
+                  });
+    }
+  }
+
+  private final SupervisorContext context;
+  private final PreflightChecks preflight;
+  private final StandbyAvailability availability = new StandbyAvailability();
+  private final Map<NodeId, Worker> workers = new HashMap<>();
+  private volatile @Nullable Applied applied;
+
+  SynchronousStandbyManager(SupervisorContext context, PreflightChecks preflight) {
+    this.context = context;
+    this.preflight = preflight;
+  }
+
+  /** Starts the changes that are due, and returns whether the primary's is incomplete. */
+  boolean reconcile(ClusterObserved observed, DecisionSnapshot snapshot, long token)
+      throws InterruptedException {
+    ClusterObservations seen = observed.observations();
+    Cluster cluster = seen.cluster();
+    NodeObservations primary = seen.primary().orElse(null);
+    if (primary == null
+        || !primary.acceptsWrites()
+        || primary.node().maintenance()
+        || !mayChange(snapshot)) {
+      cancel();
+      return false;
+    }
+    ServerState state = primary.current().orElseThrow();
+    String current = state.synchronousStandbyNames();
+    boolean manages = cluster.policy().managesSynchronousStandbys();
+    if (!ManagedStandbyNames.isManaged(current) && !(manages && current.isBlank())) {
+      availability.reset();
+      if (ManagedQuorumRules.recorded(cluster, state).isPresent()
+          && !FencingStandbyNames.isFencingValue(current)) {
+        start(
+            observed,
+            primary.node(),
+            () -> record(context, cluster, ManagedQuorumRules.released(cluster), token));
+      }
+      return false;
+    }
+    if (manages) {
+      seen.others().forEach(standby -> prepareStandby(observed, standby, state, token));
+    }
+    Set<String> available =
+        availability.update(seen, state, Objects.requireNonNull(primary.latest()).atNanos());
+    String target = ManagedQuorumRules.target(cluster, primary.node(), current, available);
+    if (target.equals(current) && ManagedQuorumRules.isSettled(cluster, state)) {
+      return false;
+    }
+    Applied last = applied;
+    if (last != null
+        && last.revision() == cluster.quorumRevision()
+        && last.names().equals(target)
+        && target.equals(current)
+        && ManagedQuorumRules.recorded(cluster, state).isPresent()) {
+      ManagedQuorumRules.afterChange(cluster, state, last.position())
+          .ifPresent(quorum ->
+              start(observed, primary.node(), () -> record(context, cluster, quorum, token)));
+    } else {
+      start(observed, primary.node(), () -> change(cluster, primary.node(), state, target, token));
+    }
+    return true;
+  }
+
+  /** Cancels all changes and waits for them to stop. */
+  void cancel() throws InterruptedException {
+    for (Worker worker : workers.values()) {
+      if (worker.running && worker.task != null) {
+        worker.task.cancel();
+      }
+    }
+    workers.clear();
+    availability.reset();
+  }
+
+  private boolean mayChange(DecisionSnapshot snapshot) {
+    Cluster cluster = snapshot.observations().cluster();
+    boolean solePrimary =
+        switch (snapshot.diagnosis().kind()) {
+          case HEALTHY, DEGRADED, COMMITS_STALLED -> true;
+          default -> false;
+        };
+    return solePrimary
+        && context.leadership().leading()
+        && !cluster.paused()
+        && !snapshot.circumstances().failoverRunning()
+        && !preflight.cached(cluster.id()).watchedOnly();
+  }
+
+  private void prepareStandby(
+      ClusterObserved observed, NodeObservations standby, ServerState primary, long token) {
+    Cluster cluster = observed.observations().cluster();
+    Node node = standby.node();
+    String target = ManagedStandbyNames.of(cluster.eligibleStandbys(node));
+    standby
+        .current()
+        .filter(state -> state.inRecovery() && !node.maintenance())
+        .filter(state -> state.systemIdentifier().equals(primary.systemIdentifier()))
+        .filter(state -> !state.synchronousStandbyNames().equals(target))
+        .filter(state -> ManagedStandbyNames.isReplaceable(state.synchronousStandbyNames()))
+        .ifPresent(state ->
+            start(
+                observed,
+                node,
+                () -> {
+                  context
+                      .servers()
+                      .setManagedStandbys(
+                          node, state, target, () -> record(context, cluster, null, token));
+                  context.watches().probeNow(cluster.id(), List.of(node), PROBE_TIMEOUT);
+                }));
+  }
+
+  private void change(Cluster cluster, Node primary, ServerState state, String target, long token)
+      throws NodeOperationException, InterruptedException {
+    Optional<Lsn> position = changePrimary(context, cluster, state, target, token);
+    applied =
+        position.map(it -> new Applied(cluster.quorumRevision() + 1, target, it)).orElse(null);
+    String before = state.synchronousStandbyNames();
+    if (!target.equals(before)) {
+      context
+          .emitter()
+          .write(
+              cluster.name(),
+              "cluster.synchronous_standbys_changed",
+              context.observer(),
+              null,
+              describe(primary, target),
+              Map.of(
+                  "node",
+                  primary.name(),
+                  "synchronous_standby_names",
+                  target,
+                  "instead_of",
+                  before));
+    }
+    context.watches().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
+    if (position.isEmpty() && !target.isBlank()) {
+      throw new NodeOperationException(
+          false, primary.name() + " has not applied its synchronous_standby_names yet");
+    }
+  }
+
+  /** Records a quorum that covers both settings, and then changes the published primary. */
+  static Optional<Lsn> changePrimary(
+      SupervisorContext context, Cluster cluster, ServerState state, String target, long token)
+      throws NodeOperationException, InterruptedException {
+    Node primary = cluster.node(Objects.requireNonNull(cluster.primary())).orElseThrow();
+    SynchronousQuorum quorum = ManagedQuorumRules.beforeChange(cluster, state, target);
+    return context
+        .servers()
+        .setManagedStandbys(primary, state, target, () -> record(context, cluster, quorum, token));
+  }
+
+  private static String describe(Node primary, String setting) {
+    if (setting.isBlank()) {
+      return primary.name() + " acknowledges commits alone, because no standby is available";
+    }
+    List<String> names = SynchronousSetting.of(setting).names();
+    return "commits on %s wait for %s"
+        .formatted(
+            primary.name(), names.isEmpty() ? "a standby to be added" : String.join(" or ", names));
+  }
+
+  private static void record(
+      SupervisorContext context, Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
+      throws NodeOperationException {
+    try {
+      context.records().recordQuorum(cluster, quorum, token);
+    } catch (FailoverLogException error) {
+      throw new NodeOperationException(false, error.reason(), error);
+    }
+  }
+
+  private void start(ClusterObserved observed, Node node, Change change) {
+    Worker worker = workers.computeIfAbsent(node.id(), _ -> new Worker());
+    if (!worker.running && !worker.retry.tooSoon()) {
+      worker.start(
+          node,
+          () -> {
+            if (!preflight.recent(observed).watchedOnly()) {
+              change.run();
+            }
+          });
+    }
+  }
+}

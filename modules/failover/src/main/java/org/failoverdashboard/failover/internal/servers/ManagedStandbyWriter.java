@@ -1,0 +1,104 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
+
+/**
+ * Writes a managed {@code synchronous_standby_names}. {@code ALTER SYSTEM} cannot be conditional,
+ * so each change has its own session, which any later change or fence terminates.
+ */
+final class ManagedStandbyWriter {
+  /** Bounds each wait to about half a second plus the round trips. */
+  private static final int POLLS = 25;
+
+  /**
+   * Whether no commit is acknowledged under an earlier setting any more. Each WAL sender reloads by
+   * itself. After an empty list, commits wait only once the checkpointer has reloaded (PostgreSQL's
+   * syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}), which it does before it sleeps.
+   */
+  private static final String APPLIED =
+      """
+      select not exists (
+          select from pg_stat_replication where sync_priority > 0
+            and strpos(current_setting('synchronous_standby_names'), '"' || lower(application_name) || '"') = 0)
+        and exists (
+          select from pg_stat_activity
+          where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')
+             or wait_event_type = 'IPC' and wait_event = 'SyncRep')
+      """;
+
+  private static final String SHOW = "show synchronous_standby_names";
+
+  private ManagedStandbyWriter() {}
+
+  /** See {@link NodeOperations#setManagedStandbys}. The caller closes the session afterwards. */
+  static Optional<Lsn> write(
+      Connection session,
+      boolean standby,
+      String before,
+      String names,
+      NodeOperations.Authorization authorization)
+      throws SQLException {
+    NodeSql.execute(session, "set application_name = '" + ManagedStandbyNames.WRITER + "'");
+    if (!await(session, ManagedStandbyNames.TERMINATE_WRITERS, "0")) {
+      throw new SQLException("an earlier change of synchronous_standby_names has not ended");
+    }
+    requireUnchanged(session, standby, before, names);
+    try {
+      authorization.require();
+    } catch (NodeOperationException refused) {
+      throw new SQLException(refused.reason(), refused);
+    }
+    requireUnchanged(session, standby, before, names);
+    NodeSql.execute(
+        session,
+        "alter system set synchronous_standby_names = '" + NodeSql.escaped(session, names) + "'");
+    NodeSql.execute(session, ConfigurationFence.RELOAD);
+    if (!await(session, SHOW, names)) {
+      throw new SQLException(
+          "the new synchronous_standby_names did not take effect; check pg_file_settings and the server's command line");
+    }
+    if (standby || names.isBlank()) {
+      return Optional.empty();
+    }
+    // A process that was just signaled still shows its previous wait event.
+    pause(session);
+    return await(session, APPLIED, "t")
+        ? Optional.of(Lsn.parse(NodeSql.text(session, "select pg_current_wal_flush_lsn()")))
+        : Optional.empty();
+  }
+
+  /** Also reads the file, which may hold a fence or a user's list that is not loaded yet. */
+  private static void requireUnchanged(
+      Connection session, boolean standby, String before, String names) throws SQLException {
+    if (NodeSql.text(session, "select pg_is_in_recovery()").equals("t") != standby) {
+      throw new SQLException("its role has changed in the meantime");
+    }
+    String now = NodeSql.text(session, SHOW);
+    String written = Objects.requireNonNullElse(ConfigurationFence.settings(session).names(), "");
+    if (!(now.equals(before) || now.equals(names)) || !ManagedStandbyNames.isReplaceable(written)) {
+      throw new SQLException("synchronous_standby_names was changed in the meantime");
+    }
+  }
+
+  private static boolean await(Connection session, String query, String expected)
+      throws SQLException {
+    for (int i = 0; i < POLLS; i++) {
+      if (NodeSql.text(session, query).equals(expected)) {
+        return true;
+      }
+      pause(session);
+    }
+    return false;
+  }
+
+  private static void pause(Connection session) throws SQLException {
+    NodeSql.execute(session, "select pg_sleep(0.02)");
+  }
+}

@@ -1,0 +1,168 @@
+package org.failoverdashboard.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.regions.api.policy.NoStandbyAction.BLOCK;
+import static org.failoverdashboard.regions.api.policy.NoStandbyAction.CONTINUE;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
+import org.failoverdashboard.simulation.chance.RandomSimulationRun;
+import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.InstanceHost;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Every scenario also fails if an acknowledged commit is lost or two nodes acknowledge commits. */
+final class ManagedReplicationScenariosTest {
+  private static Stage stage(NoStandbyAction action, int instances, String... regions) {
+    return Stage.with(
+        ClusterSpec.of("orders", regions.length, Stage.ASYNCHRONOUS, Stage.policy(1, 0))
+            .over(regions)
+            .managed(SynchronousGoal.REGION, action),
+        instances);
+  }
+
+  private static String setting(Stage stage, int node) {
+    return stage.server(node).settings().synchronous().setting();
+  }
+
+  private static String list(int... nodes) {
+    return ManagedStandbyNames.of(IntStream.of(nodes).mapToObj(i -> "orders-" + i).toList());
+  }
+
+  private static void powerOff(Stage stage, int node) {
+    stage.fault(node, "powered off:", stage.server(node)::powerOff);
+  }
+
+  @Test
+  void survivesLossOfPrimaryRegion() {
+    try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
+      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      assertThat(setting(stage, 2)).isEqualTo(list(1, 3));
+      powerOff(stage, 1);
+      powerOff(stage, 3);
+      stage.run(15);
+      assertThat(stage.primary()).isEqualTo("orders-2");
+      assertThat(setting(stage, 2)).isEmpty();
+    }
+  }
+
+  @Test
+  void failsOverAfterLostStandbyWasDropped() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      powerOff(stage, 3);
+      stage.run(8);
+      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      powerOff(stage, 1);
+      stage.run(15);
+      assertThat(stage.primary()).isEqualTo("orders-2");
+    }
+  }
+
+  @Test
+  void blocksWithoutRemoteStandby() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "eu")) {
+      powerOff(stage, 2);
+      stage.run(15);
+      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      assertThat(stage.diagnosis()).isEqualTo("COMMITS_STALLED");
+    }
+  }
+
+  @Test
+  void continuesWithLocalStandbyThenAloneAndRecovers() {
+    try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
+      stage.killed(2, 18);
+      stage.run(8);
+      assertThat(setting(stage, 1)).isEqualTo(list(3));
+      powerOff(stage, 3);
+      stage.run(8);
+      assertThat(setting(stage, 1)).isEmpty();
+      stage.run(12);
+      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      powerOff(stage, 1);
+      stage.run(10);
+      assertThat(stage.primary()).isEqualTo("orders-2");
+    }
+  }
+
+  @Test
+  void followsInventoryChanges() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      stage.simulationRun.setMember(stage.spec, "orders-3", false);
+      stage.run(8);
+      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      assertThat(setting(stage, 2)).isEqualTo(list(1));
+      stage.simulationRun.setMember(stage.spec, "orders-3", true);
+      stage.run(8);
+      assertThat(setting(stage, 1)).isEqualTo(list(2, 3));
+    }
+  }
+
+  @Test
+  void keepsUserListAndFailsOverByIt() {
+    try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
+      IntStream.of(1, 2, 3).forEach(node -> stage.server(node).settings().synchronous(Stage.ANY_1));
+      stage.run(8);
+      powerOff(stage, 1);
+      stage.run(10);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+      assertThat(IntStream.of(1, 2, 3).mapToObj(node -> setting(stage, node)))
+          .containsOnly(Stage.ANY_1.setting());
+    }
+  }
+
+  /** The new leader last saw the primary wait for orders-2, which lacks the later commits. */
+  @Test
+  void instanceWithStaleSettingDoesNotFailOver() {
+    try (Stage stage = stage(CONTINUE, 2, "eu", "us")) {
+      InstanceHost leader = stage.leader();
+      List<String> others =
+          stage.observers().stream().filter(it -> !it.equals(leader.host())).toList();
+      stage.fault(
+          1,
+          "isolated:",
+          () -> stage.simulationRun.isolate("orders-1", List.of(others.getFirst(), "orders-2")));
+      stage.run(8);
+      assertThat(setting(stage, 1)).isEmpty();
+      leader.crash();
+      powerOff(stage, 1);
+      stage.run(20);
+      assertThat(stage.primary()).isEqualTo("orders-1");
+      assertThat(stage.blockedBy()).contains("loss-not-allowed");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void membershipChangesDuringFaultsLoseNoCommit() {
+    runSeeds(Integer.getInteger("simulation.managed", 60));
+  }
+
+  @Test
+  @Tag("long")
+  void membershipChangesLoseNoCommitInManyRuns() {
+    runSeeds(1_000);
+  }
+
+  private static void runSeeds(int count) {
+    long from = Long.getLong("simulation.from", 1);
+    long failovers = 0;
+    List<String> failures = new ArrayList<>();
+    for (long seed = from; seed < from + count && failures.size() < 5; seed++) {
+      try {
+        failovers += RandomSimulationRun.runManaged(seed).failovers();
+      } catch (RandomSimulationRun.FailedWorld failed) {
+        failures.add(
+            String.valueOf(failed.getMessage())
+                .replace("-Dsimulation.seed", "-Dsimulation.managed=1 -Dsimulation.from"));
+      }
+    }
+    assertThat(failures).isEmpty();
+    assertThat(failovers).isGreaterThanOrEqualTo(count / 10);
+  }
+}
