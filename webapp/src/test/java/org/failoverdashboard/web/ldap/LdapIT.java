@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LdapIT {
   private static final String ME = "/api/v1/me";
   private static final String NO = "Incorrect username or password";
-  private static final String AWAY = "does not answer";
-  private static final String WAIT = "Too many wrong passwords";
+  private static final String AWAY = "Cannot verify your credentials";
+  private static final String WAIT = "Too many failed sign-in attempts";
   private static final String RIGHT = CompanyDirectory.PASSWORD;
   private static final int FREE = 5;
   private static final HttpClient HTTP = HttpClient.newHttpClient();

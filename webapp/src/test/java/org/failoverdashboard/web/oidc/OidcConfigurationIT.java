@@ -306,7 +306,8 @@ final class OidcConfigurationIT {
     company.people().close();
     page.navigate("/account");
     enter("lena", CompanyDirectory.PASSWORD);
-    assertThat(page.locator("#away, [id$=away]").first()).containsText("does not answer");
+    assertThat(page.locator("#away, [id$=away]").first())
+        .containsText("Cannot verify your credentials");
   }
 
   /** Signs in at the provider, and waits until the page that was wanted is there. */

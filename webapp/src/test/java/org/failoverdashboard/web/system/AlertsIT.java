@@ -48,7 +48,7 @@ final class AlertsIT {
 
       awaitMessages(notificationReceivers, 1);
       system.program().awaitHealthy();
-      assertHeardOnce(notificationReceivers, "took over from");
+      assertHeardOnce(notificationReceivers, " as primary: ");
     }
   }
 

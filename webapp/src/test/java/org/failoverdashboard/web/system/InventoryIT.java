@@ -227,7 +227,9 @@ final class InventoryIT extends UnchangedInventory {
         adminRestClient.post(
             "/inventory/import", YAML, "regions: []\nclusters:\n  - {name: a, colour: red}\n");
     assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.reason("clusters[0].colour")).startsWith("(line 3").contains("not known");
+    assertThat(refused.reason("clusters[0].colour"))
+        .startsWith("(line 3")
+        .contains("is not a known field");
   }
 
   @Test

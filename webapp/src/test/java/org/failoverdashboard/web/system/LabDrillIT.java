@@ -52,7 +52,7 @@ final class LabDrillIT {
     assertThat(incident.path("rto_ms").isNumber()).isTrue();
     assertThat(incident.path("rpo_bytes").asLong(-1)).isZero();
     assertThat(incident.path("phases").path(0).path("reason").asText())
-        .endsWith("(on purpose: outage on node " + primary.name() + " of orders, by admin)");
+        .endsWith("(simulated: outage on node " + primary.name() + " of orders, by admin)");
   }
 
   @Test
@@ -82,7 +82,7 @@ final class LabDrillIT {
     Answer refused = region(code);
 
     assertThat(refused.status()).as(refused.body().toString()).isEqualTo(409);
-    assertThat(refused.body().path("detail").asText()).contains("need somebody: catalog");
+    assertThat(refused.body().path("detail").asText()).contains("need an operator: catalog");
   }
 
   @Test
@@ -136,9 +136,9 @@ final class LabDrillIT {
   @ParameterizedTest
   @CsvSource({
     "orders, drill, '\"fault\": \"lag\"', 400, must be outage or silence",
-    "orders, drill, '\"fault\": \"outage\", \"target\": \"x\"', 400, without target",
-    "orders, drill, '\"fault\": \"outage\", \"dry_run\": true', 400, without target",
-    "orders, switchover, '\"fault\": \"outage\"', 400, belongs to drills",
+    "orders, drill, '\"fault\": \"outage\", \"target\": \"x\"', 400, cannot be combined with target",
+    "orders, drill, '\"fault\": \"outage\", \"dry_run\": true', 400, cannot be combined with target",
+    "orders, switchover, '\"fault\": \"outage\"', 400, is valid only for drills",
     "nobody, drill, '\"fault\": \"outage\"', 404, no cluster called nobody",
   })
   void whatNoDrillCanDoIsRefused(

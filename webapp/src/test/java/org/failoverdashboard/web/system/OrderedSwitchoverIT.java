@@ -174,12 +174,12 @@ final class OrderedSwitchoverIT {
       delimiter = '|',
       textBlock =
           """
-          target      | {"reason": "r", "target": "nobody"}               | is no node
+          target      | {"reason": "r", "target": "nobody"}               | is not a node
           target      | {"reason": "r", "target": 5}                      | text
           reason      | {"target": null}                                  | is required
-          override[0] | {"reason": "r", "override": ["gravity"]}          | cannot be lifted
+          override[0] | {"reason": "r", "override": ["gravity"]}          | cannot be overridden
           dry_run     | {"reason": "r", "dry_run": "perhaps"}             | true or false
-          when        | {"reason": "r", "when": "now"}                    | not known
+          when        | {"reason": "r", "when": "now"}                    | is not a known field
           """)
   void whatCannotBeTakenIsSaidFieldByField(String field, String body, String reason)
       throws IOException, InterruptedException {

@@ -267,7 +267,7 @@ final class JdbcReplicationSlotsIT {
     assertThat(ask(chosen, "select slot_name from pg_stat_wal_receiver")).isEqualTo(slot(chosen));
     assertThat(said.toString(StandardCharsets.UTF_8))
         .contains(behind.name() + " streams without its slot " + slot(chosen))
-        .contains("streams from " + old.name() + " by it");
+        .contains("is using it on " + old.name());
   }
 
   /** From 18 on nobody can stream by one that was invalidated, nor can it be moved on. */
