@@ -562,7 +562,7 @@ public final class RuleTable {
   private static String dead(DecisionFacts facts) {
     String next = facts.candidates().getFirst().node().name();
     DataLoss loss = facts.loss();
-    String lost = loss == null ? "" : ", " + loss.describe();
+    String lost = loss == null ? "" : "; " + loss.describe();
     String barred =
         facts.candidates().stream()
             .filter(candidate -> candidate.blockedBy() != null)
