@@ -31,17 +31,17 @@ class RegionResultTest {
     Event lost = new Event(RegionResult.LOST, List.of(outage("a", 4_000, 30, 5_000, 7)));
 
     assertThat(new RegionResult(3, List.of(EMPTIED, lost)).missed())
-        .containsExactly("Region emptied: 1 acknowledged rows were lost.");
+        .containsExactly("Region evacuated: 1 acknowledged rows were lost.");
   }
 
   @Test
   void anOrderThatKeepsWritersWaitingAndALateLastClusterMissTheGoals() {
-    Event emptied = new Event("evacuated", List.of(outage("a", 301, 30, 5_001, 0)));
+    Event evacuated = new Event("evacuated", List.of(outage("a", 301, 30, 5_001, 0)));
     Event lost = new Event(RegionResult.LOST, List.of(outage("a", 301, 30, 5_001, 0)));
 
-    assertThat(new RegionResult(1, List.of(emptied, lost)).missed())
+    assertThat(new RegionResult(1, List.of(evacuated, lost)).missed())
         .containsExactly(
-            "Region emptied: a cluster was without writes for 301 ms, and not for 300 ms at most.",
+            "Region evacuated: a cluster was without writes for 301 ms, and not for 300 ms at most.",
             "The last cluster was served 5001 ms after the loss, and not within 5000 ms.");
   }
 
