@@ -177,7 +177,7 @@ public final class AlertRules {
               clusters(watched ->
                   Optional.of(watched)
                       .filter(it -> it.view().primaryLacksData())
-                      .map(it -> it.hit(sentence(it.view().diagnosis().evidence()))))),
+                      .map(ClusterAlertFacts::diagnosisMatch))),
           new AlertRule(
               "not-monitored",
               CRITICAL,
@@ -189,7 +189,7 @@ public final class AlertRules {
                   Optional.of(watched)
                       .filter(it ->
                           it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())
-                      .map(it -> it.hit(sentence(it.view().diagnosis().evidence()))))),
+                      .map(ClusterAlertFacts::diagnosisMatch))),
           new AlertRule(
               "not-replaced",
               CRITICAL,
@@ -558,7 +558,7 @@ public final class AlertRules {
     return clusters(watched ->
         Optional.of(watched)
             .filter(it -> kinds.test(it.diagnosis()))
-            .map(it -> it.hit(sentence(it.view().diagnosis().evidence()))));
+            .map(ClusterAlertFacts::diagnosisMatch));
   }
 
   private static Function<AlertFacts, Stream<AlertMatch>> incidents(
@@ -876,11 +876,5 @@ public final class AlertRules {
     return names.size() > MAX_NAMES
         ? first + " and " + (names.size() - MAX_NAMES) + " more"
         : first;
-  }
-
-  private static String sentence(String evidence) {
-    return evidence.isEmpty()
-        ? "The cluster is unhealthy"
-        : evidence.substring(0, 1).toUpperCase(Locale.ROOT) + evidence.substring(1);
   }
 }

@@ -78,4 +78,18 @@ public record ClusterAlertFacts(
             .orElse(null),
         summary);
   }
+
+  /** Creates a match that quotes the diagnosis. A leading node name keeps its case. */
+  AlertMatch diagnosisMatch() {
+    String evidence = view.diagnosis().evidence();
+    if (evidence.isEmpty()) {
+      return hit("The cluster is unhealthy");
+    }
+    String firstWord = evidence.split("[ :,']", 2)[0];
+    boolean startsWithNode = view.nodes().stream().anyMatch(node -> node.name().equals(firstWord));
+    return hit(
+        startsWithNode
+            ? evidence
+            : Character.toUpperCase(evidence.charAt(0)) + evidence.substring(1));
+  }
 }
