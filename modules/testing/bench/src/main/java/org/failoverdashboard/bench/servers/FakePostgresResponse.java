@@ -89,7 +89,7 @@ record FakePostgresResponse(String tag, List<Column> columns) {
           new Known("select quote_ident(current_user)", ALL_RIGHTS),
           new Known("pg_stat_get_wal_senders()", PROBE),
           new Known("name = 'default_transaction_read_only' and off", row(is(BOOL, false))),
-          new Known("from pg_db_role_setting", row(is(TEXT, "session"), is(TEXT, "session"))),
+          new Known("then 'session'", row(is(TEXT, "session"), is(TEXT, "session"))),
           new Known("pg_logical_emit_message(", row(new Column(TEXT, FakePostgres::write))),
           new Known("generate_series(1, 4000)", row(is(INT4, 4_000))),
           new Known("wait_event_type", row(is(TEXT, "Client/ClientRead"))),
