@@ -8,6 +8,15 @@
   <variable name="failover.db.owner.user" defaultValue="${failover.db.user}"/>
   <variable name="failover.db.owner.password" defaultValue="${failover.db.password}"/>
 
+  <!--
+    The launcher sets these for a host list (ControlDatabaseHosts). With the long hostRecheckSeconds below, the driver skips
+    an unreachable host for as long as the known primary works. It tries all hosts again when that one fails.
+  -->
+  <variable name="control.db.servers" defaultValue="${failover.db.host}"/>
+  <variable name="control.db.last.port" defaultValue="${failover.db.port}"/>
+  <variable name="control.db.server.type" defaultValue="any"/>
+  <variable name="control.db.login.timeout" defaultValue="2s"/>
+
   <!-- The maximum number of connections per instance. -->
   <variable name="failover.db.connections" defaultValue="20"/>
 
@@ -41,15 +50,17 @@
     -->
     <identifyException sqlState="25006" as="StaleConnection"/>
     <properties.postgresql
-        serverName="${failover.db.host}"
-        portNumber="${failover.db.port}"
+        serverName="${control.db.servers}"
+        portNumber="${control.db.last.port}"
+        targetServerType="${control.db.server.type}"
+        hostRecheckSeconds="86400"
         databaseName="${failover.db.name}"
         user="${failover.db.user}"
         password="${failover.db.password}"
         sslMode="${failover.db.tls}"
         sslRootCert="${failover.db.ca.file}"
         connectTimeout="2s"
-        loginTimeout="2s"
+        loginTimeout="${control.db.login.timeout}"
         socketTimeout="5s"
         tcpKeepAlive="true"
         prepareThreshold="${failover.db.prepare.threshold}"
@@ -61,15 +72,17 @@
     <jdbcDriver libraryRef="postgresql"/>
     <connectionManager minPoolSize="0" maxPoolSize="2" connectionTimeout="2s" agedTimeout="0"/>
     <properties.postgresql
-        serverName="${failover.db.host}"
-        portNumber="${failover.db.port}"
+        serverName="${control.db.servers}"
+        portNumber="${control.db.last.port}"
+        targetServerType="${control.db.server.type}"
+        hostRecheckSeconds="86400"
         databaseName="${failover.db.name}"
         user="${failover.db.user}"
         password="${failover.db.password}"
         sslMode="${failover.db.tls}"
         sslRootCert="${failover.db.ca.file}"
         connectTimeout="2s"
-        loginTimeout="2s"
+        loginTimeout="${control.db.login.timeout}"
         socketTimeout="2s"
         prepareThreshold="0"
         applicationName="failover-dashboard-address"/>
@@ -83,15 +96,17 @@
     <jdbcDriver libraryRef="postgresql"/>
     <connectionManager minPoolSize="0" maxPoolSize="4" connectionTimeout="2s" maxIdleTime="20s" reapTime="20s"/>
     <properties.postgresql
-        serverName="${failover.db.host}"
-        portNumber="${failover.db.port}"
+        serverName="${control.db.servers}"
+        portNumber="${control.db.last.port}"
+        targetServerType="${control.db.server.type}"
+        hostRecheckSeconds="86400"
         databaseName="${failover.db.name}"
         user="${failover.db.owner.user}"
         password="${failover.db.owner.password}"
         sslMode="${failover.db.tls}"
         sslRootCert="${failover.db.ca.file}"
         connectTimeout="2s"
-        loginTimeout="2s"
+        loginTimeout="${control.db.login.timeout}"
         socketTimeout="30m"
         tcpKeepAlive="true"
         prepareThreshold="${failover.db.prepare.threshold}"

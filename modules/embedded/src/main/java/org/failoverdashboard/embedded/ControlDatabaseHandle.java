@@ -145,8 +145,7 @@ public final class ControlDatabaseHandle implements AutoCloseable {
   private static PGSimpleDataSource source(
       String host, String port, String name, String user, String password) {
     PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setServerNames(new String[] {host});
-    source.setPortNumbers(new int[] {portNumber(port)});
+    ControlDatabaseHosts.of(host, port).configure(source);
     source.setDatabaseName(name);
     source.setUser(user);
     source.setPassword(password);
@@ -154,14 +153,5 @@ public final class ControlDatabaseHandle implements AutoCloseable {
     source.setTcpKeepAlive(true);
     source.setApplicationName("failover-tool");
     return source;
-  }
-
-  private static int portNumber(String port) {
-    try {
-      return Integer.parseInt(port);
-    } catch (NumberFormatException e) {
-      throw new EmbeddedServerException(
-          Reason.NOT_STARTED, "FAILOVER_DB_PORT is not a port: " + port, e);
-    }
   }
 }

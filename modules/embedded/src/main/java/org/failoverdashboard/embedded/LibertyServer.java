@@ -414,6 +414,7 @@ public final class LibertyServer implements AutoCloseable {
 
   private Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>(settings.environment());
+    environment.putAll(ControlDatabaseHosts.libertyVariables(settings.environment()));
     environment.put("WLP_USER_DIR", settings.userDirectory().toString());
     environment.put("WLP_OUTPUT_DIR", settings.outputDirectory().toString());
     environment.put("FAILOVER_HTTP_PORT", Integer.toString(settings.httpPort()));

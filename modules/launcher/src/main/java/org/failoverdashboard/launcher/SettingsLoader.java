@@ -22,6 +22,7 @@ import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.failoverdashboard.common.text.NameSuggestions;
+import org.failoverdashboard.embedded.ControlDatabaseHosts;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.jspecify.annotations.Nullable;
@@ -105,15 +106,19 @@ final class SettingsLoader {
   private static final Map<String, SettingType> KNOWN = new LinkedHashMap<>();
 
   static {
-    register(
-        TEXT,
-        "CONF DATA DB_HOST DB_NAME DB_USER DB_REGION DB_OWNER_USER REPLICA_HOST REPLICA_USER");
+    register(TEXT, "CONF DATA DB_NAME DB_USER DB_REGION DB_OWNER_USER REPLICA_HOST REPLICA_USER");
     register(TEXT, "HTTP_HOST HTTPS_HOST KEYSTORE_FILE AGENT_HOST PUBLIC_URL NODES_ALLOWED");
     register(TEXT, "SECRETS_DIRECTORY REJOIN_COMMAND OBSERVER OBSERVER_REGION HISTORY_JOURNAL");
     register(TEXT, "WEBHOOK_EVENTS LAB_CONTROL REDIS_REGION");
     register(SECRET, "DB_PASSWORD DB_OWNER_PASSWORD REPLICA_PASSWORD REDIS_URL KEYSTORE_PASSWORD");
     register(SECRET, "ADMIN_PASSWORD METRICS_PASSWORD ADMIN_CENTER_PASSWORD");
     register(SECRET, "WEBHOOK_URL WEBHOOK_AUTHORIZATION");
+    register(
+        new SettingType(
+            ControlDatabaseHosts.FORM,
+            false,
+            text -> ControlDatabaseHosts.parse(text, 5432).isPresent()),
+        "DB_HOST");
     register(KEY, "SECRET_KEY SECRET_KEY_PREVIOUS");
     register(PORT, "HTTP_PORT HTTPS_PORT DB_PORT REPLICA_PORT");
     register(PORT_OR_NONE, "AGENT_PORT");
