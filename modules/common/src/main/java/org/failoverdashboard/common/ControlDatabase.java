@@ -48,4 +48,7 @@ public interface ControlDatabase {
 
   /** Fired as a CDI event, once, when the control database's tables are up to date. */
   record ControlDatabaseReady() {}
+
+  /** Fired as a CDI event, at most once, if the control database is unreachable at startup. */
+  record ControlDatabaseUnreachable() {}
 }

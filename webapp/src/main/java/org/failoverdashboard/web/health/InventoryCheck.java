@@ -9,14 +9,19 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Startup;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 
-/** The startup check, which passes once the schema is migrated and the inventory is loaded. */
+/**
+ * The startup check, which passes once the inventory is loaded from the control database or the
+ * local copy.
+ */
 @Startup
 @ApplicationScoped
 public class InventoryCheck implements HealthCheck {
   private static final int AFTER_THE_INVENTORY = 10_000;
 
   @Inject private ControlDatabase database;
+  @Inject private Inventory inventory;
 
   private volatile boolean loaded;
 
@@ -27,7 +32,7 @@ public class InventoryCheck implements HealthCheck {
   @Override
   public HealthCheckResponse call() {
     return HealthCheckResponse.named("inventory")
-        .status(loaded)
+        .status(inventory.isLocalCopy() || loaded)
         .withData("control_database", database.status().state().name())
         .build();
   }

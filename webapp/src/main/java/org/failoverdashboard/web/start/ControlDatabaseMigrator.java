@@ -27,6 +27,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
@@ -85,8 +86,10 @@ public class ControlDatabaseMigrator {
 
   @Inject private ControlDatabaseState state;
   @Inject private Event<ControlDatabaseReady> ready;
+  @Inject private Event<ControlDatabase.ControlDatabaseUnreachable> unreachable;
   @Inject private Time time;
   private @Nullable Thread thread;
+  private boolean outageReported;
 
   /**
    * Finds directories by the file {@code flyway.location} in them, as Liberty's class loader does
@@ -156,6 +159,7 @@ public class ControlDatabaseMigrator {
       return true;
     } catch (FlywaySqlUnableToConnectToDbException absent) {
       state.waiting("The control database cannot be reached: " + reason(absent));
+      reportOutage(root(absent));
     } catch (FlywayException refused) {
       if (is(LOCKED, root(refused))) {
         state.waiting(
@@ -168,6 +172,25 @@ public class ControlDatabaseMigrator {
       state.failed("Cannot apply the owner's settings to the control database: " + reason(refused));
     }
     return false;
+  }
+
+  /**
+   * A wrong login (SQLSTATE class 28) or database name (3D) is no outage, and must stop a rolling
+   * update.
+   */
+  private void reportOutage(Throwable cause) {
+    if (outageReported
+        || (cause instanceof SQLException sql
+            && String.valueOf(sql.getSQLState()).matches("(28|3D)..."))) {
+      return;
+    }
+    outageReported = true;
+    try {
+      unreachable.fire(new ControlDatabase.ControlDatabaseUnreachable());
+    } catch (RuntimeException failure) {
+      System.getLogger(ControlDatabaseMigrator.class.getName())
+          .log(System.Logger.Level.ERROR, "Cannot start from the local inventory copy", failure);
+    }
   }
 
   private static Throwable root(Throwable failure) {

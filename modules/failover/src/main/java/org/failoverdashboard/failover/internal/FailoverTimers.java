@@ -18,6 +18,7 @@ import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import org.failoverdashboard.failover.internal.FailoverAssembly.FailoverTask;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
 /** Runs the failover module's periodic tasks on EJB timers, and forwards inventory changes. */
@@ -31,12 +32,13 @@ public class FailoverTimers {
   static final String THREADS = "java:app/concurrent/failover";
 
   @Inject private FailoverAssembly failover;
+  @Inject private Inventory inventory;
   @Resource private TimerService timers;
 
   /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
-    failover.inventoryChanged();
+    unlessLocalCopy(failover::inventoryChanged);
     for (FailoverTask failoverTask : FailoverTask.values()) {
       timers.createIntervalTimer(
           0, failoverTask.every().toMillis(), new TimerConfig(failoverTask.name(), false));
@@ -45,12 +47,19 @@ public class FailoverTimers {
 
   @Timeout
   void due(Timer timer) {
-    failover.perform(FailoverTask.valueOf((String) timer.getInfo()));
+    unlessLocalCopy(() -> failover.perform(FailoverTask.valueOf((String) timer.getInfo())));
+  }
+
+  /** The local copy may name a former primary, so acting on it could fence the current one. */
+  private void unlessLocalCopy(Runnable task) {
+    if (!inventory.isLocalCopy()) {
+      task.run();
+    }
   }
 
   /** Public, as an EJB's observers must be. */
   public void inventoryChanged(@Observes InventoryChanged changed) {
-    failover.inventoryChanged();
+    unlessLocalCopy(failover::inventoryChanged);
   }
 
   @PreDestroy

@@ -59,6 +59,7 @@ public final class ClusterMonitor {
   private volatile Known known;
 
   private volatile boolean closed;
+  private volatile boolean localCopy;
 
   /** Creates an instance that requests no keepalives. */
   public ClusterMonitor(Cluster cluster, MonitoringListener monitoringListener, Time time) {
@@ -156,6 +157,16 @@ public final class ClusterMonitor {
   public void setExternallyManaged(boolean alone) {
     if (alone != known.seen().ledElsewhere()) {
       change(seen -> seen.withExternalManagement(alone));
+    }
+  }
+
+  /**
+   * Sets whether the cluster comes from the local inventory copy, whose primary needs confirmation.
+   */
+  public void setLocalCopy(boolean value) {
+    if (value != localCopy) {
+      localCopy = value;
+      change(seen -> seen);
     }
   }
 
@@ -274,6 +285,10 @@ public final class ClusterMonitor {
             .map(node ->
                 NodeViewFactory.view(
                     seen, node, positions, previous.get(node.node().id()), nowNanos, now))
+            .map(view ->
+                localCopy
+                    ? PrimaryConfirmation.apply(seen, view, previous.get(view.id()), nowNanos)
+                    : view)
             .toList();
     return new ClusterView(
         cluster.id(),

@@ -97,7 +97,10 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   /** Starts, restarts and stops monitors to match the inventory. Idempotent. */
   synchronized void reconcile() {
+    // Checked twice, because the copy may be loaded or replaced in between.
+    boolean localCopy = inventory.isLocalCopy();
     List<Cluster> clusters = inventory.clusters();
+    localCopy |= inventory.isLocalCopy();
     Set<ClusterId> declared = clusters.stream().map(Cluster::id).collect(toSet());
     watches.forEach((id, watch) -> {
       if (!declared.contains(id)) {
@@ -114,6 +117,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
                   new ClusterMonitor(
                       cluster, monitoringListener, keepaliveRequester::observed, time));
       watch.changed(cluster);
+      watch.setLocalCopy(localCopy);
       for (Node node : cluster.nodes()) {
         wanted.add(node.id());
         monitor(watch, cluster, node);

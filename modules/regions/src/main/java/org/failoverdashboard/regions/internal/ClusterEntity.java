@@ -196,7 +196,7 @@ public class ClusterEntity {
                 quorumSettled));
   }
 
-  private static String toColumn(Policy policy) {
+  static String toColumn(Policy policy) {
     try {
       return JSON.writeValueAsString(PolicyForm.of(policy));
     } catch (JsonProcessingException impossible) {
@@ -204,7 +204,7 @@ public class ClusterEntity {
     }
   }
 
-  private static Policy fromColumn(String column) {
+  static Policy fromColumn(String column) {
     try {
       return JSON.readValue(column, PolicyForm.class).or(Policy.FASTEST);
     } catch (JsonProcessingException damaged) {

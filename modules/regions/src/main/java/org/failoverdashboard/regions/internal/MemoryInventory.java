@@ -40,6 +40,15 @@ final class MemoryInventory implements Inventory {
 
   private volatile InventorySnapshot snapshot = InventorySnapshot.EMPTY;
 
+  /** The origin of the snapshot. It is LOCAL_COPY whenever a reader can see the copy. */
+  private volatile Origin origin = Origin.NONE;
+
+  private enum Origin {
+    NONE,
+    LOCAL_COPY,
+    CONTROL_DATABASE
+  }
+
   /**
    * @param changed called after each change
    */
@@ -103,6 +112,30 @@ final class MemoryInventory implements Inventory {
   }
 
   @Override
+  public boolean isLocalCopy() {
+    return origin == Origin.LOCAL_COPY;
+  }
+
+  /** Serves the local copy until the control database is first read. */
+  void startFrom(InventorySnapshot copy) {
+    synchronized (reading) {
+      if (origin == Origin.NONE) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "Monitoring {0} clusters from the local inventory copy until the control database is available.",
+            copy.clusters().size());
+        origin = Origin.LOCAL_COPY;
+        take(_ -> copy);
+      }
+    }
+  }
+
+  /** Returns the inventory if it came from the control database. */
+  Optional<InventorySnapshot> confirmed() {
+    return origin == Origin.CONTROL_DATABASE ? Optional.of(snapshot) : Optional.empty();
+  }
+
+  @Override
   public void refresh() {
     if (!database.migrated()) {
       return;
@@ -111,6 +144,7 @@ final class MemoryInventory implements Inventory {
     synchronized (reading) {
       try {
         readIfAnother();
+        origin = Origin.CONTROL_DATABASE;
       } catch (RuntimeException unreadable) {
         String reason =
             "The control database is unavailable: " + ExceptionCauses.rootMessage(unreadable);
@@ -127,6 +161,16 @@ final class MemoryInventory implements Inventory {
       return;
     }
     InventorySnapshot read = source.read();
+    if (isLocalCopy()) {
+      // The copy may predate a restore, so none of its terms or versions is kept.
+      revision = current;
+      synchronized (this) {
+        snapshot = read;
+      }
+      origin = Origin.CONTROL_DATABASE;
+      changed.run();
+      return;
+    }
     List<Cluster> lost = snapshot.changesLostIn(read);
     if (lost.isEmpty()) {
       revision = current;

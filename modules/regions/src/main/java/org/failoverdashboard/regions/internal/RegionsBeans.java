@@ -5,6 +5,7 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -46,7 +47,14 @@ class RegionsBeans {
 
   @Produces
   @Singleton
-  Inventory inventory(
+  InventoryFile inventoryFile(SecretCipher cipher) {
+    return new InventoryFile(
+        Path.of(System.getProperty("server.output.dir"), "inventory.enc"), cipher);
+  }
+
+  @Produces
+  @Singleton
+  MemoryInventory inventory(
       ControlDatabase database,
       InventoryStore store,
       NodePasswords passwords,

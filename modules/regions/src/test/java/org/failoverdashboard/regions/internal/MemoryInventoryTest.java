@@ -71,6 +71,29 @@ class MemoryInventoryTest {
         Map.of());
   }
 
+  @Test
+  void controlDatabaseReplacesLocalCopyCompletely() {
+    inventory.startFrom(snapshot(9, N2));
+    down = true;
+    inventory.refresh();
+    assertThat(term()).isEqualTo(9);
+    assertThat(inventory.isLocalCopy()).isTrue();
+    assertThat(inventory.confirmed()).isEmpty();
+
+    down = false;
+    inventory.refresh();
+    inventory.startFrom(snapshot(9, N2));
+    assertThat(inventory.isLocalCopy()).isFalse();
+    assertThat(inventory.confirmed()).contains(stored);
+  }
+
+  @Test
+  void notifiesListenersWhenUnchangedCopyIsConfirmed() {
+    inventory.startFrom(stored);
+    inventory.refresh();
+    assertThat(changes).isEqualTo(2);
+  }
+
   private long term() {
     return inventory.cluster("orders").orElseThrow().term();
   }

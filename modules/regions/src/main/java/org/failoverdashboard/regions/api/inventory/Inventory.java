@@ -43,6 +43,14 @@ public interface Inventory {
     }
   }
 
+  /**
+   * Whether this is the possibly outdated copy on disk, because the control database has not been
+   * read since startup.
+   */
+  default boolean isLocalCopy() {
+    return false;
+  }
+
   /** Returns the TLS settings for all node connections. */
   default ServerTls tls() {
     return ServerTls.WHERE_OFFERED;

@@ -1,0 +1,98 @@
+package org.failoverdashboard.monitoring.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.UUID;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.ObservationScenario;
+import org.failoverdashboard.monitoring.ServerStates;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.junit.jupiter.api.Test;
+
+/** Tests routing by an instance whose local inventory copy names "a" as the primary. */
+class PrimaryConfirmationTest {
+  private static final ServerState.Sender TO_B = ServerStates.sender("b", "quorum", null);
+  private static final ServerState STANDBY = ServerStates.standbyOf("a", "0/1000");
+
+  private final ObservationScenario scenario =
+      ObservationScenario.of("a", "b", "c")
+          .answers("a", ServerStates.synchronousPrimary("0/1000", "ANY 1 (b, c)", TO_B));
+
+  @Test
+  void waitsUntilEveryNodeWasProbed() {
+    scenario.answers("b", STANDBY);
+    assertThat(isRouted(true)).isFalse();
+    scenario.answers("c", STANDBY);
+    assertThat(isRouted(true)).isTrue();
+  }
+
+  @Test
+  void isolatedPrimaryNeedsTheControlDatabase() {
+    scenario.fails("b", FailureKind.REFUSED).fails("c", FailureKind.REFUSED);
+    assertThat(isRouted(true)).isFalse();
+    assertThat(isRouted(false)).isTrue();
+    scenario.inMaintenance("a");
+    assertThat(isRouted(true)).isFalse();
+  }
+
+  @Test
+  void synchronousStandbyConfirmsUnlessPolicyAllowsLoss() {
+    scenario.answers("b", STANDBY).fails("c", FailureKind.REFUSED);
+    assertThat(isRouted(true)).isTrue();
+    scenario.policy(Policy.FASTEST.with(PolicyField.MAX_LOSS_BYTES, 1L));
+    assertThat(isRouted(true)).isFalse();
+  }
+
+  @Test
+  void detachedStandbyDoesNotConfirm() {
+    scenario.answers("b", ServerStates.detachedStandby("0/1000")).fails("c", FailureKind.REFUSED);
+    assertThat(isRouted(true)).isFalse();
+  }
+
+  @Test
+  void asynchronousPrimaryNeedsAllNodes() {
+    scenario
+        .answers("a", ServerStates.primary("0/1000", TO_B))
+        .answers("b", STANDBY)
+        .fails("c", FailureKind.REFUSED);
+    assertThat(isRouted(true)).isFalse();
+    scenario.answers("c", STANDBY);
+    assertThat(isRouted(true)).isTrue();
+  }
+
+  @Test
+  void secondWriterOutweighsTheQuorum() {
+    scenario.answers("b", STANDBY).answers("c", ServerStates.primary("0/2000"));
+    assertThat(isRouted(true)).isFalse();
+  }
+
+  private boolean isRouted(boolean localCopy) {
+    ManualTime time = new ManualTime();
+    var events = new StateChangeEvents("test", UUID::randomUUID, time);
+    var monitor =
+        new ClusterMonitor(
+            scenario.seen().cluster(),
+            new ClusterMonitor.Events(_ -> {}, _ -> {}, _ -> {}, events),
+            time);
+    monitor.setLocalCopy(true);
+    for (NodeObservations node : scenario.seen().nodes()) {
+      if (node.latest() != null) {
+        monitor.observed(
+            new Observation(
+                node.node().id(), "test", time.now(), time.nanoTime(), node.latest().result()));
+      }
+    }
+    monitor.setLocalCopy(localCopy);
+    ClusterView view = monitor.view();
+    return RoutingDecision.of(
+            view, view.nodes().getFirst(), RoutingDecision.TrafficType.PRIMARY, null)
+        .usable();
+  }
+}
