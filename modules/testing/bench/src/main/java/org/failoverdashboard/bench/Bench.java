@@ -9,6 +9,7 @@ import org.failoverdashboard.bench.live.AccessBench;
 import org.failoverdashboard.bench.live.AlertsBench;
 import org.failoverdashboard.bench.live.LiveBench;
 import org.failoverdashboard.bench.live.StartBench;
+import org.failoverdashboard.bench.regions.ThreeRegionsBench;
 import org.failoverdashboard.bench.soak.SoakBench;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -29,6 +30,7 @@ public final class Bench {
       case "failover" -> FailoverBench.run(options, commandContext);
       case "floor" -> BaselineFailoverBench.run(options, commandContext);
       case "region" -> RegionBench.run(options, commandContext);
+      case "three-regions" -> ThreeRegionsBench.run(options, commandContext);
       case "start" -> StartBench.run(options, commandContext);
       case "live" -> LiveBench.run(options, commandContext);
       case "access" -> AccessBench.run(options, commandContext);
@@ -40,7 +42,7 @@ public final class Bench {
               "There is no benchmark '"
                   + name
                   + "'; there are: failover, floor, region, start, live, access, history, alerts,"
-                  + " soak.");
+                  + " soak, three-regions.");
     }
   }
 }

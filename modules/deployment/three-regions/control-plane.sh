@@ -1,0 +1,92 @@
+#!/usr/bin/env bash
+# control-plane.sh etcd|patroni|redis|sentinel: runs one service of one region in the foreground.
+# Compose, the Helm chart and `./failover bench three-regions` all start the services with this script.
+set -euo pipefail
+umask 077
+
+die() { echo "control-plane: $*" >&2; exit 1; }
+
+: "${HOSTS:?Set HOSTS to the three hosts, separated by commas, in the same order in every region}"
+: "${HOST:?Set HOST to the entry of HOSTS for this region}"
+listen=${LISTEN:-$HOST}
+data=${DATA:-/data}/${1-}
+script=$(readlink -f "$0")
+IFS=, read -ra hosts <<<"$HOSTS"
+[ "${#hosts[@]}" = 3 ] || die "HOSTS must list three hosts, but is '$HOSTS'."
+name='' peers=''
+for number in 1 2 3; do
+  [ "${hosts[number - 1]}" != "$HOST" ] || name=control$number
+  peers+=${peers:+,}control$number=http://${hosts[number - 1]}:2380
+done
+[ -n "$name" ] || die "HOST is '$HOST', which is not in HOSTS."
+
+# Passwords are inserted into SQL, Redis configuration and a URL, so they must need no quoting.
+require_passwords() {
+  local variable
+  for variable; do
+    [[ ${!variable-} =~ ^[A-Za-z0-9_-]+$ ]] ||
+      die "Set $variable to letters, digits, - and _. Generate a value with: openssl rand -hex 24"
+  done
+}
+
+# Redis and Sentinel record the current primary in their configuration, so a restart must keep it.
+create_configuration() {
+  mkdir -p "$data"
+  [ -s "$data/redis.conf" ] || cat >"$data/redis.conf"
+}
+
+case ${1-} in
+  etcd)
+    exec etcd --name "$name" --data-dir "$data" --initial-cluster "$peers" \
+      --listen-peer-urls "http://$listen:2380" --initial-advertise-peer-urls "http://$HOST:2380" \
+      --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \
+      --heartbeat-interval 200 --election-timeout 2000 --pre-vote --auto-compaction-retention 1
+    ;;
+  patroni)
+    require_passwords POSTGRES_PASSWORD REPLICATION_PASSWORD REST_API_PASSWORD FAILOVER_DB_PASSWORD FAILOVER_DB_OWNER_PASSWORD
+    [[ $(patroni --version) != 'patroni '[0-3].* ]] || die "Quorum commit needs Patroni 4 or newer."
+    mkdir -p "$data"
+    # Kubernetes makes volumes group-writable, which PostgreSQL rejects.
+    [ ! -d "$data/postgres" ] || chmod 700 "$data/postgres"
+    export PATRONI_NAME=$name PATRONI_POSTGRESQL_DATA_DIR=$data/postgres PATRONI_POSTGRESQL_PGPASS=$data/pgpass \
+      PATRONI_POSTGRESQL_LISTEN=$listen:5432 PATRONI_POSTGRESQL_CONNECT_ADDRESS=$HOST:5432 \
+      PATRONI_RESTAPI_LISTEN=$listen:8008 PATRONI_RESTAPI_CONNECT_ADDRESS=$HOST:8008 \
+      PATRONI_RESTAPI_USERNAME=admin PATRONI_RESTAPI_PASSWORD=$REST_API_PASSWORD \
+      PATRONI_SUPERUSER_USERNAME=postgres PATRONI_SUPERUSER_PASSWORD=$POSTGRES_PASSWORD \
+      PATRONI_REPLICATION_USERNAME=replicator PATRONI_REPLICATION_PASSWORD=$REPLICATION_PASSWORD
+    cd "$(dirname "$script")"
+    exec patroni patroni.yml
+    ;;
+  create-database) # Patroni calls this once, with a connection string.
+    psql -Xq -v ON_ERROR_STOP=1 -d "$2" <<SQL
+CREATE ROLE failover_owner LOGIN PASSWORD '$FAILOVER_DB_OWNER_PASSWORD';
+CREATE ROLE failover LOGIN PASSWORD '$FAILOVER_DB_PASSWORD';
+CREATE DATABASE failover OWNER failover_owner;
+SQL
+    ;;
+  redis)
+    require_passwords REDIS_PASSWORD
+    create_configuration <<CONF
+requirepass $REDIS_PASSWORD
+masterauth $REDIS_PASSWORD
+replica-announce-ip $HOST
+save ""
+$([ "$HOST" = "${hosts[0]}" ] || echo "replicaof ${hosts[0]} 6379")
+CONF
+    exec redis-server "$data/redis.conf" --bind "$listen" --dir "$data"
+    ;;
+  sentinel)
+    require_passwords REDIS_PASSWORD
+    create_configuration <<CONF
+sentinel resolve-hostnames yes
+sentinel announce-hostnames yes
+sentinel announce-ip $HOST
+sentinel monitor failover ${hosts[0]} 6379 2
+sentinel auth-pass failover $REDIS_PASSWORD
+sentinel down-after-milliseconds failover 3000
+sentinel failover-timeout failover 10000
+CONF
+    exec redis-server "$data/redis.conf" --sentinel --bind "$listen" --dir "$data"
+    ;;
+  *) die "Usage: $0 etcd|patroni|redis|sentinel" ;;
+esac

@@ -1,0 +1,113 @@
+#!/usr/bin/env bash
+# The hosts and network of `./failover bench three-regions`. Region N is a network namespace with the address 10.0.N.2.
+# The benchmark runs in the namespace that routes between them, so its clients also reach an isolated region.
+set -euo pipefail
+
+script=$(readlink -f "$0")
+repository=${script%/modules/*}
+die() { echo "$*" >&2; exit 1; }
+
+# sandbox COMMAND...: runs the command in new namespaces. The host's network is unchanged, and no process outlives it.
+if [ "$1" = sandbox ]; then
+  PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
+  for program in unshare ip nft initdb etcd redis-server patroni; do
+    command -v $program >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \
+      "iproute2 nftables postgresql etcd-server redis-server patroni python3-etcd"
+  done
+  [[ $(patroni --version) != 'patroni '[0-3].* ]] ||
+    die "This benchmark needs Patroni 4 or newer. Install it with: pipx install 'patroni[etcd3,psycopg2-binary]'"
+  export THREE_REGIONS=$repository/target/bench/three-regions
+  mkdir -p "$repository/target/bench"
+  exec 9>"$THREE_REGIONS.lock"
+  flock -n 9 || die "This benchmark is already running in $repository."
+  rm -rf "$THREE_REGIONS"
+  mkdir -p "$THREE_REGIONS"/region{1,2,3}
+  exec unshare --map-root-user --net --ipc --pid --mount-proc --fork --kill-child "$script" init "${@:2}"
+fi
+
+: "${THREE_REGIONS:?Run ./failover bench three-regions}"
+export HOSTS=10.0.1.2,10.0.2.2,10.0.3.2 PGUSER=postgres
+export {POSTGRES,REPLICATION,REST_API,REDIS,FAILOVER_DB,FAILOVER_DB_OWNER,FAILOVER_ADMIN,FAILOVER_METRICS}_PASSWORD=three-regions-bench
+export HOST=10.0.${2-}.2 DATA=$THREE_REGIONS/region${2-}
+region=region${2-}
+
+# PostgreSQL refuses to run as root.
+as_user=(nsenter "--net=/run/netns/$region" unshare --map-user=65534 --map-group=65534)
+
+start_node() {
+  rm -f "$DATA/cluster$1/postmaster.pid"
+  "${as_user[@]}" pg_ctl -s -D "$DATA/cluster$1" -l "$DATA/cluster$1.log" -o "-c cluster_name=$region" start
+}
+
+# clone_node CLUSTER PRIMARY_HOST
+clone_node() {
+  rm -rf "$DATA/cluster$1"
+  "${as_user[@]}" pg_basebackup -h "$2" -p "620$1" -D "$DATA/cluster$1" --checkpoint=fast --no-sync
+  echo "primary_conninfo = 'host=$2 port=620$1 user=postgres application_name=$region'" >"$DATA/cluster$1/postgresql.auto.conf"
+  touch "$DATA/cluster$1/standby.signal"
+  start_node "$1"
+}
+
+case $1 in
+  init)
+    mount -t tmpfs tmpfs /run
+    mount -t tmpfs tmpfs /dev/shm
+    ip link set lo up
+    echo 1 >/proc/sys/net/ipv4/ip_forward
+    nft 'add table ip regions; add chain ip regions faults { type filter hook forward priority 0; }'
+    for n in 1 2 3; do
+      ip netns add region$n
+      ip link add name region$n type veth peer name eth0 netns region$n
+      ip address add 10.0.$n.1/24 dev region$n
+      ip link set region$n up
+      printf '%s\n' "link set lo up" "address add 10.0.$n.2/24 dev eth0" "link set eth0 up" "route add default via 10.0.$n.1" |
+        nsenter --net=/run/netns/region$n ip -batch -
+    done
+    # This shell stays process 1, to reap killed servers.
+    "${@:2}" || exit
+    for n in 1 2 3; do "$script" kill $n 2>/dev/null; done
+    rm -rf "$THREE_REGIONS"/region?/{cluster?,patroni,etcd}
+    ;;
+  create-cluster) # Cluster N starts with its primary in region N.
+    "${as_user[@]}" initdb -D "$DATA/cluster$2" -U postgres -A trust --no-sync
+    printf 'host %s all all trust\n' all replication >>"$DATA/cluster$2/pg_hba.conf"
+    printf '%s\n' "listen_addresses = '*'" "port = 620$2" "unix_socket_directories = ''" "shared_buffers = 16MB" \
+      "wal_keep_size = 256MB" "synchronous_standby_names = 'ANY 1 (region1, region2, region3)'" >>"$DATA/cluster$2/postgresql.conf"
+    start_node "$2"
+    for n in 1 2 3; do [ $n = "$2" ] || "$script" clone $n "$2" "$HOST"; done
+    psql -Xq -h "$HOST" -p "620$2" -c 'CREATE TABLE bench (id bigint PRIMARY KEY)'
+    ;;
+  clone)
+    "${as_user[@]}" pg_ctl -s -D "$DATA/cluster$3" -m immediate stop || true
+    clone_node "$3" "$4"
+    ;;
+  rejoin) # rejoin NODE PRIMARY_HOST PORT: like SSH, it fails unless the calling instance can reach the node.
+    pg_isready -h "10.0.${2#region}.2" -p "$4"
+    exec "$script" clone "${2#region}" "${4#620}" "$3"
+    ;;
+  start-nodes) for n in 1 2 3; do start_node $n; done ;;
+  start-control-plane)
+    for service in etcd patroni redis sentinel; do
+      "${as_user[@]}" "$repository/modules/deployment/three-regions/control-plane.sh" $service >>"$DATA/$service.log" 2>&1 &
+    done
+    ;;
+  start-instance) # Bypasses ./failover, which would rebuild if a file changed during the run.
+    launcher=$repository/modules/launcher/target
+    touch "$DATA/failover.conf"
+    FAILOVER_DB_HOST=$HOSTS FAILOVER_DB_OWNER_USER=failover_owner \
+      FAILOVER_REDIS_URL=sentinel://:$REDIS_PASSWORD@$HOSTS/failover \
+      FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
+      FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA \
+      PATH=$PATH:${script%/*} FAILOVER_REJOIN_COMMAND="three-regions.sh rejoin {node} {primary_host} {primary_port}" \
+      nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
+      "-Dfailover.repository=$repository" -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main \
+      serve --data "$DATA/instance" >>"$DATA/instance.log" 2>&1 &
+    echo $! >"$DATA/instance.pid"
+    ;;
+  kill-instance) kill -KILL "$(cat "$DATA/instance.pid")" ;;
+  kill) while pids=$(ip netns pids "$region") && [ -n "$pids" ]; do xargs kill -KILL <<<"$pids" || true; done ;;
+  isolate) nft "add rule ip regions faults iifname $region drop; add rule ip regions faults oifname $region drop" ;;
+  block-control-database) nft "add rule ip regions faults iifname $region tcp dport 5432 drop" ;;
+  reconnect) nft flush chain ip regions faults ;;
+  *) die "Unknown command '$1'." ;;
+esac

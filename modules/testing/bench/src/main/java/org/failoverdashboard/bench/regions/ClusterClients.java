@@ -1,0 +1,143 @@
+package org.failoverdashboard.bench.regions;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+
+/**
+ * Writes to every node of one cluster at once, without asking which is the primary. A former
+ * primary that still acknowledges commits is therefore detected, even in an isolated region.
+ */
+final class ClusterClients implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofMillis(100);
+
+  /** An acknowledged commit. */
+  record Commit(long id, int region, int timeline, long sentNanos, long acknowledgedNanos) {}
+
+  private final int cluster;
+  private final CommandContext context;
+  private final AtomicLong ids = new AtomicLong();
+  private final ConcurrentLinkedDeque<Commit> commits = new ConcurrentLinkedDeque<>();
+  private volatile boolean closed;
+
+  ClusterClients(int cluster, CommandContext context) {
+    this.cluster = cluster;
+    this.context = context;
+  }
+
+  void start() {
+    ReferenceDeployment.REGIONS.forEach(
+        region -> Thread.ofPlatform().daemon().start(() -> write(region)));
+  }
+
+  int cluster() {
+    return cluster;
+  }
+
+  List<Commit> commits() {
+    return List.copyOf(commits);
+  }
+
+  /** The region of the latest commit; 0 before the first. */
+  int primary() {
+    return commits.isEmpty() ? 0 : commits.getLast().region();
+  }
+
+  Optional<Commit> firstCommitOutside(int region, long sinceNanos) {
+    return commits.stream()
+        .filter(commit -> commit.region() != region && commit.sentNanos() - sinceNanos > 0)
+        .findFirst();
+  }
+
+  boolean hasTwoStandbys() {
+    try (Connection connection = connect(primary())) {
+      return Sql.one(
+              connection,
+              "select count(distinct application_name) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum'",
+              row -> row.getInt(1))
+          == 2;
+    } catch (SQLException unavailable) {
+      return false;
+    }
+  }
+
+  /** Counts the acknowledged rows that the primary lacks. */
+  int lostRows() {
+    Set<Long> missing =
+        commits.stream().map(Commit::id).collect(Collectors.toCollection(HashSet::new));
+    try (Connection connection = connect(primary());
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("select id from bench")) {
+      while (rows.next()) {
+        missing.remove(rows.getLong(1));
+      }
+      return missing.size();
+    } catch (SQLException failure) {
+      throw new LauncherException(
+          "Cannot read the rows of cluster" + cluster + ": " + failure.getMessage());
+    }
+  }
+
+  /** Counts the commits that were sent to a node after its successor had acknowledged one. */
+  static long secondWriterCommits(List<Commit> commits) {
+    Map<Integer, Commit> firstByTimeline = new HashMap<>();
+    commits.forEach(commit -> firstByTimeline.putIfAbsent(commit.timeline(), commit));
+    return commits.stream()
+        .filter(commit ->
+            firstByTimeline.values().stream()
+                .anyMatch(first ->
+                    first.region() != commit.region()
+                        && first.timeline() >= commit.timeline()
+                        && commit.sentNanos() - first.acknowledgedNanos() > 0))
+        .count();
+  }
+
+  private void write(int region) {
+    while (!closed) {
+      try (Connection connection = connect(region)) {
+        while (!closed) {
+          if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
+            long id = ids.incrementAndGet();
+            long sent = context.time().nanoTime();
+            int timeline =
+                Sql.one(
+                    connection,
+                    "insert into bench values (%d) returning left(pg_walfile_name(pg_current_wal_lsn()), 8)"
+                        .formatted(id),
+                    row -> Integer.parseInt(row.getString(1), 16));
+            commits.add(new Commit(id, region, timeline, sent, context.time().nanoTime()));
+          }
+          context.pause(INTERVAL);
+        }
+      } catch (SQLException notAcknowledged) {
+        context.pause(INTERVAL);
+      }
+    }
+  }
+
+  private Connection connect(int region) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://%s:620%d/postgres?user=postgres&connectTimeout=2&socketTimeout=15"
+            .formatted(ReferenceDeployment.host(region), cluster));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

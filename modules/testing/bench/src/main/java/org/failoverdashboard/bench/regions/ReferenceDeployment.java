@@ -1,0 +1,237 @@
+package org.failoverdashboard.bench.regions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+
+/**
+ * Starts and queries the three-region deployment. {@code three-regions.sh} manages its processes
+ * and network.
+ */
+final class ReferenceDeployment {
+  static final List<Integer> REGIONS = List.of(1, 2, 3);
+
+  private static final String PASSWORD = "three-regions-bench";
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  private final CommandContext context;
+  private final Path logs;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final List<DashboardClient> instances = clients(9080);
+  private final List<DashboardClient> patroni = clients(8008);
+
+  ReferenceDeployment(CommandContext context) {
+    this.context = context;
+    this.logs = context.repository().resolve("target/bench/three-regions");
+  }
+
+  static String host(int region) {
+    return "10.0." + region + ".2";
+  }
+
+  private static List<DashboardClient> clients(int port) {
+    return REGIONS.stream()
+        .map(region ->
+            DashboardClient.of(URI.create("http://" + host(region) + ":" + port), PASSWORD))
+        .toList();
+  }
+
+  void start(String profile) {
+    REGIONS.forEach(region -> run("start-control-plane", region));
+    REGIONS.forEach(region -> run("create-cluster", region));
+    REGIONS.forEach(region -> run("start-instance", region));
+    awaitControlPlane();
+    StringBuilder yaml = new StringBuilder("regions:\n");
+    for (int region : REGIONS) {
+      yaml.append(
+          "- {code: region%1$d, name: Region %1$d, latitude: 50, longitude: %1$d0}\n"
+              .formatted(region));
+    }
+    yaml.append("clusters:\n");
+    for (int cluster : REGIONS) {
+      yaml.append(
+          "- name: cluster%d\n  policy: {profile: %s, observers_required: 2, cool_down_ms: 0}\n  nodes:\n"
+              .formatted(cluster, profile));
+      for (int region : REGIONS) {
+        yaml.append(
+            "  - {name: region%1$d, region: region%1$d, role: %2$s, host: %3$s, port: 620%4$d, user: postgres, password: unused}\n"
+                .formatted(
+                    region, region == cluster ? "primary" : "standby", host(region), cluster));
+      }
+    }
+    await(
+        "the inventory import",
+        () ->
+            instances.getFirst().postYaml("/api/v1/inventory/import", yaml.toString()).isObject());
+  }
+
+  void awaitControlPlane() {
+    await(
+        "two synchronous standbys of the control database",
+        () -> controlMembers("quorum_standby").size() == 2);
+    await("all instances to be ready", () -> REGIONS.stream().allMatch(this::isReady));
+  }
+
+  /** Whether the instance can use the control database and Redis. */
+  boolean isReady(int region) {
+    return isOk(region, "/health/ready");
+  }
+
+  boolean isStarted(int region) {
+    return isOk(region, "/health/started");
+  }
+
+  /** The regions to which an instance routes a cluster's writes. */
+  List<Integer> routes(int instance, int cluster) {
+    return REGIONS.stream()
+        .filter(node ->
+            isOk(
+                instance,
+                "/lb/v1/clusters/cluster%d/nodes/region%d/primary".formatted(cluster, node)))
+        .toList();
+  }
+
+  int leader() {
+    AtomicInteger leader = new AtomicInteger();
+    await(
+        "a leader instance",
+        () -> {
+          instances
+              .getFirst()
+              .get("/api/v1/observers")
+              .valueStream()
+              .filter(instance -> instance.path("leads").asBoolean())
+              .forEach(instance -> leader.set(number(instance)));
+          return leader.get() != 0;
+        });
+    return leader.get();
+  }
+
+  boolean hasControlPrimary(int region) {
+    return controlMembers("leader").contains(region);
+  }
+
+  void moveControlPrimary(int region) {
+    await(
+        "a switchover of the control database",
+        () -> {
+          controlMembers("leader").stream()
+              .filter(primary -> primary != region)
+              .forEach(primary ->
+                  patroni
+                      .get(primary - 1)
+                      .send(
+                          "POST",
+                          "/switchover",
+                          "{\"leader\": \"control%d\", \"candidate\": \"control%d\"}"
+                              .formatted(primary, region)));
+          return hasControlPrimary(region);
+        });
+    awaitControlPlane();
+  }
+
+  void movePrimary(ClusterClients clients, int region) {
+    await(
+        "a switchover of cluster" + clients.cluster(),
+        () -> {
+          if (clients.primary() != region) {
+            instances
+                .get(region - 1)
+                .send(
+                    "POST",
+                    "/api/v1/clusters/cluster" + clients.cluster() + "/switchover",
+                    "{\"target\": \"region%d\", \"reason\": \"benchmark\"}".formatted(region));
+          }
+          return context.await(
+              Duration.ofSeconds(5), Duration.ofMillis(100), () -> clients.primary() == region);
+        });
+  }
+
+  private List<Integer> controlMembers(String role) {
+    return patroni
+        .getFirst()
+        .get("/cluster")
+        .path("members")
+        .valueStream()
+        .filter(member -> member.path("role").asText().equals(role))
+        .filter(member -> Set.of("running", "streaming").contains(member.path("state").asText()))
+        .map(ReferenceDeployment::number)
+        .toList();
+  }
+
+  private static int number(JsonNode named) {
+    return Integer.parseInt(named.path("name").asText().replaceAll("\\D", ""));
+  }
+
+  /** Waits for the condition. A failed request is retried, because services come and go. */
+  void await(String what, BooleanSupplier condition) {
+    AtomicReference<String> lastError = new AtomicReference<>("");
+    boolean met =
+        context.await(
+            LIMIT,
+            Duration.ofMillis(500),
+            () -> {
+              try {
+                return condition.getAsBoolean();
+              } catch (LabException failure) {
+                lastError.set("\n" + failure.getMessage());
+                return false;
+              }
+            });
+    if (!met) {
+      throw new LauncherException(
+          "Timed out waiting for " + what + ". See the logs in " + logs + "." + lastError.get());
+    }
+  }
+
+  /** Runs a command of {@code three-regions.sh}. */
+  void run(String command, int region) {
+    Path script =
+        context.repository().resolve("modules/testing/bench/src/main/bash/three-regions.sh");
+    try {
+      ChildProcess process =
+          ChildProcess.start(
+              new ProcessUser.CurrentOsUser(),
+              List.of(script.toString(), command, Integer.toString(region)),
+              Map.of(),
+              logs,
+              logs.resolve("commands.log"));
+      if (!process.awaitExit(LIMIT) || process.exitCode() != 0) {
+        throw new LauncherException(
+            command + " failed in region" + region + ":\n" + process.logTail());
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private boolean isOk(int region, String path) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + host(region) + ":9080" + path))
+            .timeout(Duration.ofSeconds(5))
+            .build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+        .thenApply(response -> response.statusCode() == 200)
+        .exceptionally(_ -> false)
+        .join();
+  }
+}
