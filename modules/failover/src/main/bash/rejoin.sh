@@ -12,6 +12,10 @@ REWIND='user=rewind dbname=postgres'    # pg_rewind connection parameters; empty
 SLOT=                                   # replication slot; defaults to the server's primary_slot_name
 COPY_OPTIONS=                           # more options of pg_basebackup, such as --tablespace-mapping=OLD=NEW
 ARCHIVE_SECONDS=60                      # time limit for archiving the remaining WAL before the rejoin
+SAVE_DIRECTORY=                         # for the diverged WAL and the server log; defaults to ~postgres/rejoin-saved
+SAVE_DAYS=30                            # a later rejoin deletes what was saved there more than this many days ago
+REPORT_ROWS=100000                      # maximum number of lost rows to report; 0: no row values leave this host
+REPORT_SECONDS=300                      # time limit for reading the lost rows of one database
 START=                                  # start and stop commands, to replace pg_ctlcluster, systemctl
 STOP=                                   # or pg_ctl
 set -euo pipefail
@@ -19,13 +23,21 @@ set -euo pipefail
 say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 
+# Failover Dashboard appends these two arguments. Older versions of this script, which save nothing, reject them.
+[ "${*: -2}" != '--require save-diverged' ] || set -- "${@:1:$#-2}"
 [ $# = 3 ] || [ $# = 4 ] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]"
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"
+for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS; do
+  [[ ${!name} =~ ^(0|[1-9][0-9]{0,8})$ ]] || die "$name in $settings must be a whole number, but is '${!name}'. Nothing was changed."
+done
 usual_files='postgresql.conf pg_hba.conf pg_ident.conf server.crt server.key root.crt root.crl'
 data_files='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)'
 made_here=.replaced-by-rejoin # marks each .old directory that this script may delete
+rewind_marker=0-interrupted-pg_rewind-of-
+no_end=7FFFFFFF/FFFFFFFF      # the end of a current timeline
+debian_log='' systemd_stop=''
 cd /   # postgres may not have access to the caller's directory
 
 as_postgres() {
@@ -35,6 +47,20 @@ as_postgres() {
 # Quote a value for a connection string and for a configuration file (PostgreSQL manual, 34.1.1.1 and 20.1.2).
 quoted() { printf "'%s'" "$(printf %s "$1" | sed "s/[\\\\']/\\\\&/g")"; }
 setting() { printf "%s = '%s'\n" "$1" "$(printf %s "$2" | sed "s/\\\\/&&/g; s/'/''/g")"; }
+
+# Starts and stops the server through its systemd unit, unless START is set.
+use_systemd() {
+  local systemctl=systemctl
+  [ -z "$START" ] || return 0
+  if [ "$(id -u)" != 0 ]; then
+    systemctl='sudo -n systemctl'
+    if ! sudo -n -l systemctl start "$1" >/dev/null 2>&1; then
+      say "warning: $(id -un) may not run 'sudo systemctl start $1', so the server will run outside systemd. Add the sudo rule from the manual."
+      return
+    fi
+  fi
+  START="$systemctl start $1" systemd_stop="$systemctl stop $1"
+}
 
 find_server() {
   local named=$DATA found unit home
@@ -49,25 +75,30 @@ find_server() {
     DATA=$(configured data_directory)
     [ -s "$DATA/PG_VERSION" ] || die "no data directory at '$DATA'. Check data_directory in $config."
     [ -z "$named" ] || [ "$named" -ef "$DATA" ] || die "DATA in $settings is '$named', but $version/$name uses '$DATA'. Nothing was changed."
+    debian_log=$(readlink -e "${config%/*}/log" || echo "/var/log/postgresql/postgresql-$version-$name.log")
+    unit=postgresql@$version-$name
+    if [ -z "${PG_CLUSTER_CONF_ROOT-}" ] && [ "$(systemctl show -p LoadState "$unit" 2>/dev/null)" = LoadState=loaded ]; then
+      use_systemd "$unit"
+    fi
     START=${START:-pg_ctlcluster $version $name start}
     STOP=${STOP:-pg_ctlcluster $version $name stop -m fast}
     return
   fi
   [ -n "$DATA" ] || DATA=$({ ls -d /var/lib/pgsql/data /var/lib/pgsql/*/data 2>/dev/null || true; } | tail -n 1)
   [ -s "$DATA/PG_VERSION" ] || die "no data directory at '$DATA'. Set DATA in $settings."
-  version=$(cat "$DATA/PG_VERSION") owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
+  version=$(sed "s/^$rewind_marker//" "$DATA/PG_VERSION") owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
   if [ -z "$BIN" ]; then
     for BIN in "/usr/pgsql-$version/bin" "/usr/lib/postgresql/$version/bin" ""; do [ ! -d "$BIN" ] || break; done
     BIN=${BIN:-$(dirname "$(readlink -f "$(command -v pg_rewind)")")}
   fi
-  [ "$(id -u)" = 0 ] && [ -z "$START" ] || return 0
   for unit in "postgresql-$version" postgresql; do # the host may have several units; match by PGDATA
     home=$(systemctl show -p Environment "$unit" 2>/dev/null | sed -nE 's/.*[= ]"?PGDATA=([^" ]*).*/\1/p' || true)
-    if [ "$home" -ef "$DATA" ]; then START="systemctl start $unit" STOP="systemctl stop $unit"; fi
+    if [ "$home" -ef "$DATA" ]; then use_systemd "$unit"; fi
   done
 }
 
 stop_server() {
+  $systemd_stop || true # has no effect on a server that was started outside systemd
   if [ -n "$STOP" ]; then
     $STOP || true # it may be down
   elif is_running; then
@@ -122,20 +153,19 @@ is_new_copy() { [ -e "$DATA/backup_label" ] && [ "$timeline" = "$(own_timeline)"
 # main).
 has_timeline_id_conflict() {
   [ "$timeline" = "$(own_timeline)" ] || return
-  case $(control 'Database cluster state') in
-    'in archive recovery' | 'shut down in recovery') has_other_history ;;
-    *) true ;; # it was a primary, and two primaries never share a timeline
-  esac
+  ! is_standby || has_other_history # two primaries never share a timeline
 }
 
 # Prints the completed, unarchived WAL files from before the divergence. The new primary streamed them and never
 # archives them (walreceiver.c, XLogWalRcvClose). Both pg_rewind and a base backup remove them here.
 not_archived() {
-  local parent theirs own_parent own end file size
+  local parent theirs own_parent own end file size diverged
+  diverged=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || echo $no_end)") # may precede the fork
   size=$(control 'Bytes per WAL segment')
   while read -r parent theirs _ <&3 && read -r own_parent own _ <&4 && [ "$parent" = "$own_parent" ]; do
     end=$(lsn "$theirs")
     [ "$end" -le "$(lsn "$own")" ] || end=$(lsn "$own")
+    [ "$end" -le "$diverged" ] || end=$diverged
     for file in "$DATA/pg_wal/archive_status/$(printf %08X "$parent")"*.ready; do
       file=$(basename "$file" .ready)
       # The glob matched nothing, or a crash left an orphan status file (pgarch.c, pgarch_ArchiverCopyLoop).
@@ -146,21 +176,18 @@ not_archived() {
       esac
     done
     [ "$theirs" = "$own" ] || break
-  done 3< <(primary_history 2>/dev/null | grep /) 4< <(
-    as_postgres cat "$DATA/pg_wal/$(printf %08X "$(own_timeline)").history" 2>/dev/null | grep / || true # timeline 1 has none
-    echo "$(own_timeline) 7FFFFFFF/FFFFFFFF"
-  )
+  done 3<<<"${their_timelines%"$timeline $no_end"}" 4<<<"$own_timelines"
 }
 
-# Runs archive_command for a WAL file, as the server does: in the data directory (manual, 25.3.1).
-archive() {
-  local rest=$archive_command command="" left=$((archive_until - SECONDS))
+# Runs archive_command or restore_command as the server does: in the data directory (manual, 25.3.1).
+run_wal_command() { # COMMAND FILE PATH SECONDS
+  local rest=$1 command="" left=$4
   [ -n "$rest" ] && [ "$left" -gt 0 ] || return
   while [[ $rest == *%?* ]]; do
     command+=${rest%%%*} rest=${rest#*%}
     case $rest in
-      p*) command+=pg_wal/$1 ;;
-      f*) command+=$1 ;;
+      p*) command+=$3 ;;
+      f*) command+=$2 ;;
       %*) command+=% ;;
       *) command+=%${rest:0:1} ;;
     esac
@@ -178,7 +205,7 @@ archive_rest() {
   read_control
   mapfile -t files < <(not_archived)
   for file in ${files[@]+"${files[@]}"}; do
-    if archive "$file"; then
+    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)); then
       as_postgres mv "$DATA/pg_wal/archive_status/$file".{ready,done}
       continue
     fi
@@ -194,9 +221,377 @@ archive_command, or discard the file by deleting its .ready file in pg_wal/archi
   [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
 }
 
+is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
+
+# Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
+# wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs.
+single_user() { # DATABASE SECONDS [OPTION...]
+  as_postgres timeout -k 60 "$2" "$BIN/postgres" --single -j -D "$DATA" -c "config_file=$config" -c exit_on_error=on \
+    -c wal_keep_size=1000TB -c default_transaction_read_only=off -c synchronous_commit=local -c statement_timeout=0 \
+    -c search_path=pg_catalog -c log_destination=stderr -c log_min_error_statement=panic "${@:3}" -- "$1" >/dev/null
+}
+
+# pg_rewind would do this itself, but cannot once the data directory is marked.
+finish_crash_recovery() {
+  local output
+  read_control
+  [[ $(control 'Database cluster state') != 'shut down'* ]] || return 0
+  output=$(single_user template1 0 </dev/null 2>&1) && return
+  say "crash recovery failed: $(tail -n 3 <<<"$output")"
+  return 1
+}
+
+# A half-rewound data directory looks like a cleanly stopped primary. PG_VERSION therefore carries the marker: pg_rewind
+# never overwrites that file (filemap.c, decide_file_action), and PostgreSQL does not start with a wrong version.
+write_version() {
+  as_postgres cp -p "$DATA/PG_VERSION"{,.new} && as_postgres tee "$DATA/PG_VERSION.new" <<<"$1" >/dev/null &&
+    sync "$DATA/PG_VERSION.new" && as_postgres mv "$DATA/PG_VERSION"{.new,} && sync "$DATA"
+}
+is_half_rewound() { grep -q "^$rewind_marker" "$DATA/PG_VERSION"; }
+
+format_lsn() { printf '%X/%X' $(($1 >> 32)) $(($1 & 0xFFFFFFFF)); }
+
+# Reads both timeline histories as lines of "TIMELINE END". Sets fork to the LSN at which they part, if they do.
+find_fork() {
+  local id end own_id own_end
+  read_control
+  segment_size=$(control 'Bytes per WAL segment') fork='' their_timelines=''
+  [ "$timeline" = 1 ] || their_timelines=$(primary_history | grep /)$'\n' || return
+  their_timelines+="$timeline $no_end"
+  own_timelines=$(
+    as_postgres cat "$DATA/pg_wal/$(printf %08X "$(own_timeline)").history" 2>/dev/null | grep / || true # timeline 1 has none
+    echo "$(own_timeline) $no_end"
+  )
+  while read -r id end _ <&3 && read -r own_id own_end _ <&4 && [ "$id" = "$own_id" ]; do
+    fork=$(($(lsn "$end") < $(lsn "$own_end") ? $(lsn "$end") : $(lsn "$own_end")))
+    [ "$end" = "$own_end" ] || break
+  done 3<<<"$their_timelines" 4<<<"$own_timelines"
+  [ "$fork" != "$(lsn $no_end)" ] || fork=
+}
+
+# The segment in which a timeline ends belongs to the next timeline (xlog.c, XLogInitNewTimeline).
+wal_name() { # TIMELINES SEGMENT
+  local id end
+  while read -r id end _; do
+    (((16#${end%/*} << 32 | 16#${end#*/}) < ($2 + 1) * segment_size)) || break
+  done <<<"$1"
+  printf %08X%08X%08X "$id" $(($2 * segment_size >> 32)) $(($2 * segment_size % (1 << 32) / segment_size))
+}
+
+# A preallocated segment has a different page address, or none (xlog_internal.h, XLogPageHeaderData).
+has_segment() { # TIMELINES SEGMENT
+  { [ "$(od -An -t u8 -j 8 -N 8 "$DATA/pg_wal/$(wal_name "$1" "$2")")" -eq $(($2 * segment_size)) ]; } 2>/dev/null
+}
+
+restore_segment() { run_wal_command "$(configured restore_command)" "$1" "$2" "$ARCHIVE_SECONDS" >/dev/null 2>&1 && [ -s "$2" ]; }
+
+save_failed() {
+  as_postgres rm -rf "$saving" || true
+  die "cannot save $1 in $SAVE_DIRECTORY. Nothing was rewound, and the server stays stopped. Free disk space, or set \
+SAVE_DIRECTORY in $settings to another directory that $owner can write to."
+}
+
+# Fails if the segment no longer exists.
+save_segment() {
+  local file
+  file=$(wal_name "$own_timelines" "$1")
+  if [ -e "$saving/wal/$file" ]; then
+    return 0
+  elif has_segment "$own_timelines" "$1"; then
+    as_postgres cp --reflink=auto "$DATA/pg_wal/$file" "$saving/wal" || save_failed "the WAL file $file"
+  else
+    restore_segment "$file" "$saving/wal/$file" || { as_postgres rm -f "$saving/wal/$file"; return 1; }
+  fi
+}
+
+fetch_from_primary() { # SEGMENT BYTES FILE
+  local file
+  file=$(wal_name "$their_timelines" "$1")
+  if as_postgres psql -w -XAtq -d "$REWIND $address" -c "select encode(pg_read_binary_file('pg_wal/$file', 0, $2, true), 'base64')" |
+    base64 -d | as_postgres tee "$3" >/dev/null; then
+    [ ! -s "$3" ] || return 0
+  elif [ -n "$room$(missing_space)" ]; then # no base backup is possible, so the next run must compare again
+    die "cannot copy $file from the primary to $SAVE_DIRECTORY as the REWIND user. Nothing was rewound, and the server stays stopped."
+  fi
+  as_postgres rm -f "$3"
+  restore_segment "$file" "$3"
+}
+
+# pg_rewind assumes that both servers have the same WAL up to the fork. A primary that was restarted from an older
+# snapshot has not. Compares the WAL backwards from the fork, and moves diverged to the first difference.
+compare_wal() {
+  local segment bytes offset compared=0 theirs=$saving/work/primary-wal
+  for ((segment = (diverged - 1) / segment_size; segment > 0 && compared < 65536; segment--)); do
+    bytes=$((diverged - segment * segment_size))
+    [ "$bytes" -le "$segment_size" ] || bytes=$segment_size
+    if ! save_segment "$segment" || ! fetch_from_primary "$segment" "$bytes" "$theirs"; then break; fi
+    if cmp -s -n "$bytes" "$theirs" "$saving/wal/$(wal_name "$own_timelines" "$segment")"; then
+      compared=$((compared + bytes))
+      continue
+    fi
+    read -r offset _ < <(cmp -l -n "$bytes" "$theirs" "$saving/wal/$(wal_name "$own_timelines" "$segment")" 2>/dev/null) || offset=1
+    compared=$((offset - 1)) diverged=$((segment * segment_size + offset - 1))
+  done
+  [ "$compared" -gt 0 ]
+}
+
+# pg_rewind replaces logs inside the data directory. Logs elsewhere survive, so their last 16 MB are enough.
+save_logs() {
+  local directory newest=$debian_log
+  as_postgres find "$DATA" -maxdepth 1 -type f \( -name '*.log' -o -name logfile \) -exec cp -pt "$saving/log" {} + || return
+  directory=$(cd "$DATA" && realpath -e -- "$(configured log_directory)" 2>/dev/null) || directory=
+  if [[ $directory == "$DATA"/* ]]; then
+    as_postgres cp -RT --preserve=timestamps --reflink=auto "$directory" "$saving/log" || return
+  elif [ -n "$directory" ] && [ "$(configured logging_collector)" = on ]; then
+    newest=$(as_postgres find "$directory" -maxdepth 1 -type f -printf '%T@ %p\n' | sort -n | tail -n 1 | cut -d ' ' -f 2-)
+  fi
+  if as_postgres test -f "$newest" -a -r "$newest"; then
+    as_postgres tail -c 16M "$newest" | as_postgres tee "$saving/log/${newest##*/}" >/dev/null
+  fi
+}
+
+# Saves what pg_rewind would destroy, and links it as $saved_link. Writes the reason to its file no-rewind if only a
+# base backup is safe.
+save_diverged() {
+  local first last diverged=$fork no_rewind='' saving=$SAVE_DIRECTORY/incomplete-${kept##*-} saved
+  last=$(($(lsn "$(control 'Latest checkpoint location')") / segment_size))
+  while has_segment "$own_timelines" $((last + 1)); do last=$((last + 1)); done
+  if [ "$fork" -gt $(((last + 1) * segment_size)) ]; then
+    ! is_standby || return 0 # it is merely behind
+    diverged=$(((last + 1) * segment_size))
+  fi
+  as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" -exec rm -rf {} + 2>/dev/null || true
+  { as_postgres rm -rf "$saving" && as_postgres mkdir -p -m 700 "$saving"{,/wal,/log,/work}; } || save_failed 'the diverged WAL'
+  is_standby || [ -z "$REWIND" ] || compare_wal || no_rewind='one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
+  # Transactions that committed after the fork may have begun before it.
+  for ((first = last + 1; first > 1 && first * segment_size > diverged - (64 << 20); first--)); do
+    save_segment $((first - 1)) || break
+  done
+  [ $((first * segment_size)) -le "$diverged" ] || no_rewind="$DATA lacks WAL that it wrote after the timeline fork"
+  [ "$diverged" = "$fork" ] || no_rewind="$DATA diverged at $(format_lsn "$diverged"), before the timeline fork at \
+$(format_lsn "$fork"), which pg_rewind cannot detect"
+  {
+    as_postgres cp "$DATA/global/pg_control" "$saving" && as_postgres tee "$saving/pg_controldata.txt" <<<"$controlled" >/dev/null &&
+      as_postgres find "$DATA/pg_wal/" -maxdepth 1 -name '*.history' -exec cp -t "$saving/wal" {} + &&
+      format_lsn "$diverged" | as_postgres tee "$saving/diverged-at" >/dev/null &&
+      { [ -z "$no_rewind" ] || as_postgres tee "$saving/no-rewind" <<<"$no_rewind" >/dev/null; }
+  } || save_failed 'the control data'
+  save_logs || save_failed 'the server log'
+  saved=$SAVE_DIRECTORY/diverged-$(date -u +%Y%m%dT%H%M%SZ)-$$
+  write_report | as_postgres tee "$saving/report.jsonl" >/dev/null || save_failed 'the report'
+  {
+    as_postgres rm -rf "$saving/work" && find "$saving" -exec sync {} + && as_postgres mv "$saving" "$saved" && sync "$SAVE_DIRECTORY"
+  } || save_failed 'the diverged WAL'
+  as_postgres ln -sfn "$saved" "$saved_link"
+}
+
+# Runs an awk program on the saved WAL. For each record it sets xid, at (the LSN), type and, for a change of table rows,
+# file (tablespace/database/filenode), block and count. pg_waldump always ends with an error at the end of the WAL.
+scan_wal() { # PROGRAM
+  # shellcheck disable=SC2016 # awk expands these
+  { as_postgres env TZ=UTC LC_ALL=C "$BIN/pg_waldump" -p "$saving/work" -t "$(own_timeline)" -s "$(format_lsn $((first * segment_size)))" \
+    -e "$(format_lsn $(((last + 1) * segment_size)))" 2>/dev/null || true; } |
+    (cd "$saving/work" && as_postgres env LC_ALL=C awk -v diverged="$(format_lsn "$diverged")" -v row_limit="$REPORT_ROWS" '
+      function found(pattern) { return match($0, pattern) ? substr($0, RSTART, RLENGTH) : "" }
+      function digits(text) { gsub(/[^0-9]/, "", text); return text }
+      function sortable(lsn, half) { split(lsn, half, "/"); sub(/^0+/, "", half[1]); sub(/^0+/, "", half[2]); return sprintf("x%8s%8s", half[1], half[2]) }
+      !/^rmgr: (Heap|Transaction|LogicalMessage|XLOG)/ { next }
+      {
+        if (split(found("tx: +[0-9]+, lsn: [0-9A-F]+/[0-9A-F]+, prev [0-9A-F/]+, desc: [A-Z_]+"), word, /,? +/) != 8) next
+        xid = word[2]; at = word[4]; type = word[8]; file = ""
+        if (type ~ /^((MULTI_)?INSERT|(HOT_)?UPDATE|DELETE)$/) {
+          split(found("#0: rel [0-9]+/[0-9]+/[0-9]+ blk [0-9]+"), word, " "); file = word[3]; block = word[5]
+          count = type == "MULTI_INSERT" ? digits(found("[0-9]+ tuples|ntuples: [0-9]+")) : 1
+        }
+      }'"$1")
+}
+
+# Writes every commit after the divergence to transactions.jsonl, and prints the first 10,000 (at most 4 MB) and the
+# totals. Only open transactions are held in memory. Probes and ANALYZE (pg_statistic, its TOAST table) are left out.
+list_transactions() {
+  # shellcheck disable=SC2016 # awk expands these
+  scan_wal '
+    function add(id, name, kind, rows) {
+      if (!((id, name) in touched)) { touched[id, name]; files[id] = files[id] " " name }
+      counts[id, name, kind] += rows
+    }
+    # Moves the counts of a transaction to another one, or returns them as JSON.
+    function take(id, into, names, n, i, kind, json) {
+      n = split(files[id], names, " ")
+      for (i = 1; i <= n; i++) {
+        json = json sprintf("%s{\"file\":\"%s\",\"inserts\":%.0f,\"updates\":%.0f,\"deletes\":%.0f}", i > 1 ? "," : "", names[i],
+          counts[id, names[i], 1], counts[id, names[i], 2], counts[id, names[i], 3])
+        for (kind = 1; kind <= 3; kind++) {
+          if (into != "") add(into, names[i], kind, counts[id, names[i], kind])
+          delete counts[id, names[i], kind]
+        }
+        delete touched[id, names[i]]
+      }
+      delete files[id]; delete internal[id]
+      return json
+    }
+    BEGIN { printf "" > "files"; printf "" > "xids"; printf "" > "../transactions.jsonl" }
+    file ~ /\/(2619|2840|3429)$/ || type == "INPLACE" || type == "MESSAGE" && /prefix "failover-dashboard"|message size/ { internal[xid]; next }
+    file != "" { add(xid, file, type ~ /INSERT/ ? 1 : type == "DELETE" ? 3 : 2, count); next }
+    type ~ /^(COMMIT|ABORT)(_PREPARED)?$/ {
+      if (type ~ /PREPARED/) xid = digits(found("_PREPARED [0-9]+"))
+      n = split(substr(found("subxacts:[ 0-9]+"), 10), children, " ")
+      for (i = 1; i <= n; i++) take(children[i], xid)
+      ignored = (xid in internal) && files[xid] == ""
+      if (type ~ /ABORT/ || ignored || sortable(at) < sortable(diverged)) { take(xid, ""); next }
+      for (i = split(files[xid], changed, " "); i > 0; i--) {
+        if (!(changed[i] in all)) { all[changed[i]]; print changed[i] > "files" }
+        for (k = 1; k <= 3; k++) add("total", changed[i], k, counts[xid, changed[i], k])
+      }
+      time = found("[0-9]+-[0-9]+-[0-9]+ [0-9:.]+"); sub(/ /, "T", time)
+      line = "{\"type\":\"transaction\",\"xid\":" xid ",\"lsn\":\"" at "\",\"time\":\"" time "Z\",\"changes\":[" take(xid, "") "]}"
+      print line > "../transactions.jsonl"
+      if (++total <= 10000 && (size += length(line)) <= 4000000) print line
+      children[0] = xid
+      for (i = 0; i <= n && xids++ < row_limit; i++) print children[i] "\t" xid > "xids"
+    }
+    END {
+      print "{\"type\":\"totals\",\"transactions\":" sprintf("%.0f", total) ",\"changes\":[" take("total", "") "]}"
+      print (at == "" ? "0/0" : at) > "end"
+      if (xids > row_limit) print "" > "limited"
+    }'
+}
+
+# Lists where the lost transactions wrote row versions, so that no table needs a sequential scan.
+locate_rows() {
+  scan_wal '
+    BEGIN { while ((getline line < "xids") > 0) { split(line, word, "\t"); lost[word[1]] }; printf "" > "blocks" }
+    file != "" && type != "DELETE" && (xid in lost) {
+      if (rows >= row_limit + 0) { print "" > "limited"; exit }
+      rows += count
+      print file "\t" block "\t" (type ~ /UPDATE/ ? digits(found("new[ _]off:? [0-9]+")) : 0) "\t" xid > "blocks"
+    }'
+}
+
+# Writes the names of a database's changed tables, and their lost rows, to work/tables. It runs as a superuser, so values
+# are formatted only by output functions: a cast could run a user's function.
+read_tables() { # DATABASE BYTES
+  single_user "$1" "$REPORT_SECONDS" -c "rejoin.work=$saving/work" -c "rejoin.bytes=$2" -c lock_timeout=1s -c enable_seqscan=off \
+    -c jit=off -c datestyle=ISO -c intervalstyle=postgres -c timezone=UTC -c extra_float_digits=3 -c bytea_output=hex <<'SQL'
+create temp table files (file text);
+create temp table xids (child xid, parent bigint);
+create temp table blocks (file text, block bigint, updated int, child xid);
+create temp table lines (line text);
+do $$
+declare
+  work text := current_setting('rejoin.work');
+  room bigint := current_setting('rejoin.bytes');
+  rel record; columns record; line text;
+begin
+  foreach line in array '{files,xids,blocks}'::text[] loop
+    execute format('copy %I from %L', line, work || '/' || line);
+  end loop;
+  create index on xids using hash (child);
+  create index on blocks (file, block, updated);
+  analyze xids, blocks;
+  for rel in
+    select file, c.oid, nspname, relname, relkind, relisshared
+    from files join pg_class c on c.oid = pg_filenode_relation(split_part(file, '/', 1)::oid, split_part(file, '/', 3)::oid)
+      join pg_namespace n on n.oid = relnamespace
+    where split_part(file, '/', 2)::oid in (0, (select oid from pg_database where datname = current_database()))
+  loop
+    select array_agg(attname order by attnum) as names,
+           array_agg(attname order by attnum) filter (where attnum = any (conkey)) as key,
+           string_agg(format('case when num_nulls(t.%1$I) = 0 then concat(t.%1$I) end', attname), ',' order by attnum) as list
+    into columns from pg_attribute left join pg_constraint on conrelid = attrelid and contype = 'p'
+    where attrelid = rel.oid and attnum > 0 and not attisdropped and attgenerated = '';
+    insert into lines values (json_build_object('type', 'table', 'file', rel.file, 'schema', rel.nspname, 'name', rel.relname,
+      'database', case when not rel.relisshared then current_database() end, 'columns', columns.names, 'key', columns.key));
+    continue when rel.relkind <> 'r' or rel.nspname = 'pg_catalog' or columns.list is null;
+    begin
+      for line in execute format($query$
+        select json_build_object('type', 'row', 'file', $1, 'xid', x.parent, 'values', array[%s], 'updated', exists (
+          select from blocks u where u.file = $1 and u.block = b.block and u.updated = (t.ctid::text::point)[1]::int and u.child = t.xmin))
+        from (select distinct block from blocks where file = $1 order by 1) b,
+          lateral (select ctid, xmin, * from only %s r where ctid = any (array(
+            select format('(%%s,%%s)', b.block, g.item)::tid from generate_series(1, current_setting('block_size')::int / 28) g (item))) offset 0) t
+          join xids x on x.child = t.xmin
+        $query$, columns.list, rel.oid::regclass) using rel.file
+      loop
+        room := room - octet_length(line);
+        exit when room < 0;
+        insert into lines values (line);
+      end loop;
+    exception when others then
+      raise warning 'cannot read %: %', rel.oid::regclass, sqlerrm;
+      insert into lines values ('{"type":"gap","reason":"unreadable"}');
+    end;
+  end loop;
+  insert into lines select '{"type":"gap","reason":"row_limit"}' where room < 0;
+  execute format($copy$copy lines to %L (format csv, delimiter e'\1', quote e'\2', encoding 'UTF8')$copy$, work || '/tables');
+end $$;
+SQL
+}
+
+list_databases() {
+  single_user template1 0 -c "rejoin.work=$saving/work" <<'SQL'
+do $$ begin
+  execute format($copy$copy (select oid, datname from pg_database union all select 0, 'template1') to %L
+    (format csv, delimiter e'\t', quote e'\2')$copy$, current_setting('rejoin.work') || '/databases');
+end $$;
+SQL
+}
+
+gap() { printf '{"type":"gap","reason":"%s"}\n' "$1"; }
+logged() { "$@" 2>&1 | as_postgres tee -a "$saving/report.log" >/dev/null; }
+
+report_rows() {
+  local oid database room=8000000
+  if is_standby || ! locate_rows || ! logged list_databases; then
+    gap unreadable
+    return
+  fi
+  [ ! -e "$saving/work/limited" ] || gap row_limit
+  while IFS=$'\t' read -r oid database; do
+    grep -qF "/$oid/" "$saving/work/files" || continue
+    if logged read_tables "$database" "$room"; then
+      as_postgres cat "$saving/work/tables"
+      room=$((room - $(stat -c %s "$saving/work/tables")))
+    else
+      gap unreadable
+    fi
+  done <"$saving/work/databases"
+}
+
+# Prints the lost-transactions report as JSON lines. The WAL is already saved, so a failure here is only a reported gap.
+write_report() {
+  local segment id end
+  id=$(own_timeline)
+  printf '{"type":"begin","timeline":%d,"scanned_from":"%s","diverged_at":"%s","directory":"%s","bytes":%d,"days":%d}\n' "$id" \
+    "$(format_lsn $((first * segment_size)))" "$(format_lsn "$diverged")" "$(printf %s "$saved" | sed 's/[\\"]/\\&/g')" \
+    $(($(kilobytes --exclude=work "$saving") << 10)) "$SAVE_DAYS"
+  for ((segment = first; segment <= last; segment++)); do # pg_waldump reads one timeline only
+    as_postgres ln -s "../wal/$(wal_name "$own_timelines" "$segment")" "$saving/work/$(wal_name "$id $no_end" "$segment")"
+  done
+  end=0
+  if list_transactions; then end=$(lsn "$(cat "$saving/work/end")"); fi
+  if [ $((first * segment_size)) -gt "$diverged" ] || [ "$end" -lt "$(lsn "$(control 'Latest checkpoint location')")" ] ||
+    [ $((end / segment_size)) -lt $((last - 1)) ]; then
+    gap wal
+  fi
+  [ ! -s "$saving/work/files" ] || report_rows
+  echo '{"type":"end"}'
+}
+
+# Failover Dashboard reads the report from the output. Older versions copy the first 2000 bytes of the output into an
+# event that viewers can read, so padding comes first.
+send_report() {
+  say "saved the diverged WAL, control data and server log in $(readlink "$saved_link") \
+($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days)"
+  [ ! -t 1 ] || return 0
+  exec 2>&1 # ssh could otherwise mix later errors into these lines
+  printf 'rejoin-report: %2000s\n' ''
+  as_postgres env LC_ALL=C sed 's/^/rejoin-report: /' "$saved_link/report.jsonl"
+}
+
 rewind() {
   [ -n "$REWIND" ] || return
-  local source="$REWIND $address" options=() i seen failed=0 lent=
+  local source="$REWIND $address" options=() i seen output failed=0 lent=
   # Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the
   # privilege to run CHECKPOINT, wait for the next one, which can take minutes.
   as_postgres psql -w -XAtq -d "$source" -c checkpoint || true
@@ -206,6 +601,7 @@ rewind() {
     [ $i -lt 300 ] || return
     sleep 1
   done
+  finish_crash_recovery || return
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
   if [ "$version" -ge 15 ]; then
     options+=("--config-file=$config")
@@ -217,7 +613,12 @@ rewind() {
     setting include "$config" | as_postgres tee "$lent" >/dev/null
   fi
   say "rewinding $DATA"
-  as_postgres "$BIN/pg_rewind" -D "$DATA" --source-server="$source" ${options[@]+"${options[@]}"} || failed=1
+  { find "$kept" ! -type l -exec sync {} + && write_version "$rewind_marker$version"; } ||
+    die "cannot write the rewind marker to $DATA/PG_VERSION. Nothing was rewound, and the server stays stopped. Free disk space."
+  output=$(as_postgres env LC_ALL=C "$BIN/pg_rewind" -D "$DATA" --source-server="$source" --progress ${options[@]+"${options[@]}"} 2>&1) || failed=$?
+  grep -vE 'copied$|: reading ' <<<"$output" || true
+  # pg_rewind prints how much it needs to copy before it changes the first file.
+  if [ "$failed" = 1 ] && [[ $output != *'need to copy'* && $output != *copied* ]]; then write_version "$version"; fi
   if [ -n "$lent" ]; then
     as_postgres rm -f "$lent"
     trap - EXIT
@@ -232,24 +633,16 @@ lsn() { echo $((16#${1%/*} << 32 | 16#${1#*/})); }
 # most files that the primary has removed (parsexlog.c, findLastCheckpoint), and does nothing on a standby that is
 # merely too far behind.
 finds_wal() {
-  local size start parent end timelines=() ends=() i=0 segment file needed="" there=""
+  local start segment file needed="" there=""
   [ -z "$(configured restore_command)" ] || return 0
   read_control
-  size=$(control 'Bytes per WAL segment')
   start=$(as_postgres sed -n 's/^START WAL LOCATION: \([^ ]*\).*/\1/p' "$DATA/backup_label" 2>/dev/null || true)
   start=$(lsn "${start:-$(control "Latest checkpoint's REDO location")}")
-  while read -r parent end _; do
-    [[ $end != */* ]] || timelines+=("$parent") ends+=("$(lsn "$end")")
-  done < <(primary_history 2>/dev/null) # the first timeline has none
-  timelines+=("$timeline") ends+=($((~(1 << 63))))
-  for ((segment = start / size; ; segment++)); do
-    # The segment in which a timeline ends belongs to the next timeline (xlog.c, XLogInitNewTimeline).
-    while [ "${ends[i]}" -lt $(((segment + 1) * size)) ]; do i=$((i + 1)); done
-    file=$(printf %08X%08X%08X "${timelines[i]}" $((segment * size >> 32)) $((segment * size % (1 << 32) / size)))
-    # A preallocated segment has a different page address, or none (xlog_internal.h, XLogPageHeaderData).
-    [ "$(od -An -t u8 -j 8 -N 8 "$DATA/pg_wal/$file")" -eq $((segment * size)) ] || break
+  for ((segment = start / segment_size; ; segment++)); do
+    file=$(wal_name "$their_timelines" "$segment")
+    has_segment "$their_timelines" "$segment" || break
     needed=$file
-  done 2>/dev/null # the last is often missing
+  done
   [ "${needed:0:8}" = "${file:0:8}" ] || needed=$file # the timeline changed, or there is no local WAL
   [ -z "$REWIND" ] || there=$(as_postgres psql -w -XAtq -d "$REWIND $address" \
     -c "select (pg_stat_file('pg_wal/$needed', true)).size is not null" || true)
@@ -335,8 +728,13 @@ replace() {
 
 copy() {
   local part place options=() spare=
-  ! is_spare || spare=yes
-  say "copying $1 to $DATA.rejoin-new; the old data stays in $DATA.old"
+  if is_half_rewound; then
+    spare=yes
+    say "copying $1 to $DATA.rejoin-new; the half-rewound data will be deleted"
+  else
+    ! is_spare || spare=yes
+    say "copying $1 to $DATA.rejoin-new; the old data stays in $DATA.old"
+  fi
   as_postgres rm -rf "$DATA.rejoin-new" "$DATA.rejoin-gone"
   for part in ${disks[@]+"${disks[@]}"}; do
     [ -L "$part" ] || continue
@@ -447,15 +845,17 @@ keep_settings() {
   as_postgres touch "$kept.lock"
   exec 9<"$kept.lock" # the server must not inherit this descriptor
   flock -n 9 || die "another rejoin.sh is running on $DATA. Nothing was changed."
-  if is_there "$kept" && [ "$kept" -nt "$DATA/postmaster.opts" ]; then
+  if is_there "$kept" && { [ "$kept" -nt "$DATA/postmaster.opts" ] || is_half_rewound; }; then
     say "an earlier run was interrupted; using the configuration that it saved in $kept"
     SLOT=${SLOT:-$(as_postgres sed -n "s/^primary_slot_name = '\(.*\)'$/\1/p" "$kept/postgresql.auto.conf")}
+    ! is_there "$kept/.slot" || SLOT=${named_slot:-$(as_postgres cat "$kept/.slot")}
     return
   fi
   trap 'as_postgres rm -rf "$kept" "$kept.new"' EXIT # until something is changed
   as_postgres rm -rf "$kept" "$kept.new"
   as_postgres mkdir -m 700 "$kept.new"
   ! is_there "$DATA/postgresql.auto.conf" || as_postgres cp -a "$DATA/postgresql.auto.conf" "$kept.new"
+  as_postgres tee "$kept.new/.slot" <<<"$SLOT" >/dev/null
   own_files | as_postgres tee "$kept.new/.own" >/dev/null
   while IFS= read -r file; do
     is_there "$DATA/$file" || continue
@@ -493,6 +893,7 @@ restore_settings() {
     ! is_there "$file" || as_postgres mv "$file" "${file%.ready}.done"
   done
   as_postgres touch "$DATA/standby.signal"
+  ! is_half_rewound || write_version "$version"
 }
 
 # Clears recovery targets left by a point-in-time recovery. With them, a standby would end recovery and accept writes,
@@ -514,6 +915,7 @@ upstream="$REPLICATION $address"
 find_server
 DATA=$(readlink -f "$DATA") # resolve symlinks
 find_disks
+named_slot=$SLOT
 SLOT=${SLOT:-$(configured primary_slot_name)}
 
 identity=$(identify) || die "cannot connect to $2:$3 as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner. Nothing was changed."
@@ -522,7 +924,11 @@ read_control
 own=$(control 'Database system identifier')
 [ "$system" = "$own" ] || die "$2:$3 has system identifier '$system', but $DATA has '$own'. Nothing was changed."
 why_copied='REWIND is empty' is_copied=
-if is_new_copy; then
+if is_half_rewound; then
+  why_copied="an interrupted pg_rewind has left $DATA unusable"
+  say "$why_copied. A base backup is required."
+  REWIND=
+elif is_new_copy; then
   is_copied=yes
 elif [ -n "$REWIND" ] && has_timeline_id_conflict; then
   why_copied="$DATA and $2:$3 have different histories for timeline $timeline, which pg_rewind cannot detect"
@@ -538,6 +944,8 @@ if [ -n "$room" ] && [ -z "$is_copied" ]; then
 fi
 
 keep_settings
+SAVE_DIRECTORY=$(readlink -m "${SAVE_DIRECTORY:-$home/rejoin-saved}")
+[[ $SAVE_DIRECTORY/ != "$DATA"/* ]] || die "SAVE_DIRECTORY in $settings must be outside the data directory. Nothing was changed."
 stop_server
 if ! identify >/dev/null; then
   start_server
@@ -549,8 +957,21 @@ if [ -n "$SLOT" ] && ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$
   say "cannot create slot $SLOT on $2:$3. The standby will stream without a slot."
   SLOT=
 fi
-[ -n "$is_copied" ] || archive_rest
+saved_link=$kept/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
+find_fork || die "cannot read the timeline history of $2:$3. The server stays stopped."
+if [ -z "$is_copied" ] && ! is_half_rewound; then
+  [ -z "$fork" ] || [ -e "$saved_link" ] || save_diverged
+  trap - EXIT # a retry must not save everything again
+  archive_rest
+  if [ -e "$saved_link/no-rewind" ]; then
+    say "$(cat "$saved_link/no-rewind"). A base backup is required."
+    REWIND=
+  elif [ -z "$fork" ] && ! is_standby; then
+    REWIND= # nothing was saved, so the old data must be kept
+  fi
+fi
 trap - EXIT
+[ ! -e "$saved_link" ] || send_report
 if [ -n "$is_copied" ]; then
   say "$DATA was already copied from $2:$3, but has not been started"
 elif rewind; then

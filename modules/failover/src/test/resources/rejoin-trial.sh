@@ -141,6 +141,7 @@ for file in server.key root.crl tls/host.crt; do echo b >"$here/b/$file"; done
 {
   [ "$layout" = debian ] && echo "CLUSTER=$version/a" || echo "DATA='$a_data'"
   [ "$layout" = debian ] || [ "$way" = namesake ] || echo "BIN='$bin'"
+  echo "SAVE_DIRECTORY='$here/saved'"
   echo "REPLICATION='user=replicator passfile=$here/pgpass'"
 } >"$FAILOVER_REJOIN_CONF"
 if [ "$layout" != debian ] && [ "$way" != namesake ]; then # simulates a host without Debian's tools
@@ -231,7 +232,7 @@ END
   kill "$other"
   wait "$other" || true
 fi
-if [ "$way" = removed ]; then # pg_rewind ends well, and there is no place for a copy yet
+if [ "$way" = removed ]; then # only a base backup can help, and there is no room for it yet
   sql "$b" "alter system set wal_keep_size = 0"
   sql "$b" "select pg_reload_conf()" >/dev/null
   outrun

@@ -13,6 +13,7 @@ import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
 import { feed } from "../parts/feed.js";
 import { gantt } from "../parts/gantt.js";
+import { lostTransactions } from "../parts/lost-transactions.js";
 import { Past } from "../parts/past.js";
 import { Player } from "../parts/player.js";
 import { Redecide } from "../parts/redecide.js";
@@ -48,6 +49,7 @@ function draw(state, now) {
   show(place("figures"), figures(incident, lasting));
   show(place("phases"), gantt(incident, running(incident) ? lasting : 0, now));
   const events = past.merged(state.events);
+  lostTransactions(incident, events);
   commands(events.filter((event) => event.incident === id), now);
   show(place("decisions"), decisions(events.filter((event) => event.incident === id), now, past.missing));
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);

@@ -69,6 +69,8 @@ class RotateKeyCommandIT {
           NODE,
           "select upstream from node_upstream",
           NODE,
+          "select sealed_rows from lost_transaction_report",
+          FAILOVER,
           "select sealed_pair from signing_key",
           PAIR,
           "select sealed_id_token from provider_session",
@@ -79,6 +81,7 @@ class RotateKeyCommandIT {
   private static final List<String> ALL =
       List.of(
           "of the channel",
+          "of the lost rows",
           "of the node",
           "of the pair",
           "of the patroni",
@@ -162,6 +165,10 @@ class RotateKeyCommandIT {
             + CHANNEL
             + "', 'chat', 'SLACK', '', now(), ?)",
         old.encrypt(CHANNEL, "of the channel"));
+    insert(
+        "insert into lost_transaction_report values ('%s', 'orders-eu', '%s', 1, '', ?)"
+            .formatted(FAILOVER, CLUSTER),
+        old.encrypt(FAILOVER, "of the lost rows"));
   }
 
   /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
@@ -189,15 +196,16 @@ class RotateKeyCommandIT {
             "failover_step.upstream",
             "node_upstream.upstream",
             "signing_key.sealed_pair",
+            "lost_transaction_report.sealed_rows",
             "provider_session.sealed_id_token",
             "alert_channel.sealed_target");
   }
 
   @Test
   void reencryptsAllSecretsAndIsIdempotent() throws SQLException {
-    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1);
+    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1);
     assertThat(opened(NEW)).isEqualTo(ALL);
-    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0);
+    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0);
     assertThatThrownBy(() -> opened(OLD)).isInstanceOf(MissingSecretException.class);
   }
 

@@ -76,6 +76,11 @@ public class Caller {
     return by(PermissionTable.AUDIT);
   }
 
+  /** Returns the clusters on which the caller has the admin role. */
+  public VisibleClusters administeredClusters() {
+    return by(PermissionTable.CHANGE);
+  }
+
   private VisibleClusters by(Set<Role> roles) {
     return identity()
         .map(who -> who.clustersWithAnyRole(roles))

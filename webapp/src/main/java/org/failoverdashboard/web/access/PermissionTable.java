@@ -26,7 +26,7 @@ import org.failoverdashboard.web.access.AccessRule.RoleScope;
 public final class PermissionTable {
   static final Set<Role> SEE = Set.of(VIEWER, OPERATOR, ADMIN, AUDITOR);
   static final Set<Role> ACT = Set.of(OPERATOR, ADMIN);
-  private static final Set<Role> CHANGE = Set.of(ADMIN);
+  static final Set<Role> CHANGE = Set.of(ADMIN);
   static final Set<Role> AUDIT = Set.of(ADMIN, AUDITOR);
 
   private static final Pattern PARAMETER = Pattern.compile("\\{[^}]*}");
@@ -59,6 +59,8 @@ public final class PermissionTable {
           "GET /incidents",
           "GET /incidents/{}",
           "GET /incidents/{}/report",
+          "GET /incidents/{}/lost-transactions",
+          "GET /incidents/{}/lost-rows/{}",
           "GET /reliability",
           "GET /operations",
           "GET /operations/{}",
@@ -117,6 +119,7 @@ public final class PermissionTable {
         "GET /incidents",
         "GET /incidents/{}",
         "GET /incidents/{}/report",
+        "GET /incidents/{}/lost-transactions",
         "GET /reliability",
         "GET /operations",
         "GET /operations/{}",
@@ -199,6 +202,7 @@ public final class PermissionTable {
         "POST /clusters/discover",
         "GET /admission",
         "GET /errors",
+        "GET /incidents/{}/lost-rows/{}",
         "PUT /clusters/{}",
         "DELETE /clusters/{}",
         "PUT /clusters/{}/policy",

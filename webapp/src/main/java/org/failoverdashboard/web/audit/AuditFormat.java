@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.web.rest.Csv;
 import org.failoverdashboard.web.rest.EventItem;
 
 /** The file formats of an audit export. */
@@ -26,7 +27,7 @@ enum AuditFormat {
                   event.type(),
                   event.reason(),
                   json.writeValueAsString(event.payload()))
-              .map(AuditFormat::cell)
+              .map(Csv::cell)
               .collect(Collectors.joining(","))
           + "\r\n";
     }
@@ -67,15 +68,4 @@ enum AuditFormat {
   }
 
   abstract String line(EventItem event, ObjectMapper json) throws JsonProcessingException;
-
-  /**
-   * Quotes a cell and prefixes formulas with an apostrophe, because the text is user input (OWASP,
-   * "CSV Injection").
-   */
-  private static String cell(String text) {
-    boolean formula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
-    String harmless = formula ? "'" + text : text;
-    boolean plain = harmless.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
-    return plain ? harmless : '"' + harmless.replace("\"", "\"\"") + '"';
-  }
 }

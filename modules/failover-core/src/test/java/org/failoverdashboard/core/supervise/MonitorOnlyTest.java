@@ -162,7 +162,7 @@ class MonitorOnlyTest implements PreflightChecks {
         TestCluster.healthy().writes("beta", 1100, 2).readOnly("alpha", 1000, 1).published("beta");
     room.leftOver(new UUID(0, 8), room.seen.node("alpha").id(), false, false);
     List<String> begun = new ArrayList<>();
-    RejoinAction rejoinAction = (cluster, node, primary, as, ended) -> begun.add(node.name());
+    RejoinAction rejoinAction = (request, _) -> begun.add(request.node().name());
     lately = watchedOnly();
     RejoinCoordinator rejoinCoordinator =
         new RejoinCoordinator(

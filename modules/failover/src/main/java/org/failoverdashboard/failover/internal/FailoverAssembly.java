@@ -33,6 +33,7 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
@@ -45,6 +46,7 @@ import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.lost.LostTransactionStore;
 import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
 import org.failoverdashboard.failover.internal.moves.RegionMoveExecutor;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore;
@@ -102,6 +104,7 @@ public final class FailoverAssembly {
     /** Checks fenced former primaries. */
     FENCES(Duration.ofSeconds(1)),
     SLOTS(Duration.ofSeconds(30)),
+    LOST_ROWS(Duration.ofMinutes(10)),
     /** Each cluster has its turn every half minute. */
     READINESS(ReadinessMonitor.TURN);
 
@@ -163,6 +166,7 @@ public final class FailoverAssembly {
   private final LeaderLease lease;
   private final LeaderElection leaderElection;
   private final EventEmitter emitter;
+  private final LostTransactionStore lostTransactions;
   private final TokenBucket considered;
   private final JdbcFailoverRepository ledger;
   private final JdbcVoteStore jdbcVoteStore;
@@ -196,6 +200,9 @@ public final class FailoverAssembly {
         new LeaderLease(given.database(), observer + "/" + given.ids().next(), given.time());
     this.leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
+    this.lostTransactions =
+        new LostTransactionStore(
+            given.database(), given.sealer(), given.events(), emitter, Actor.observer(observer));
     this.considered = new TokenBucket(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
     this.ledger =
         new JdbcFailoverRepository(
@@ -419,7 +426,8 @@ public final class FailoverAssembly {
         given
             .rejoinCommand()
             .map(words ->
-                new RejoinCommand(words, given.rejoinLimit(), given.time()).in(given.threads()));
+                new RejoinCommand(words, given.rejoinLimit(), lostTransactions::save, given.time())
+                    .in(given.threads()));
     return new RejoinCoordinator(
         ledger,
         given.watches(),
@@ -429,6 +437,10 @@ public final class FailoverAssembly {
         rejoinAction,
         emitter,
         given.time());
+  }
+
+  public LostTransactionService lostTransactions() {
+    return lostTransactions;
   }
 
   /** What would be done if a primary were lost now. */
@@ -522,6 +534,7 @@ public final class FailoverAssembly {
       case REHEARSE_RECORDS -> supervisorRegistry.dryRunRecords();
       case FENCES -> fenceMonitor.reconcile();
       case SLOTS -> run("maintain replication slots", slotReconciler::reconcile);
+      case LOST_ROWS -> run("delete expired lost rows", lostTransactions::expireRows);
       case READINESS -> {
         if (ownershipStore.known()) {
           readiness.checkDueClusters();

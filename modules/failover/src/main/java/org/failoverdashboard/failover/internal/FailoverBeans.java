@@ -21,6 +21,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
@@ -158,5 +159,11 @@ class FailoverBeans {
       Time time) {
     return new InstanceHeartbeat(
         database, idGenerator.next(), watches.instanceName(), region.orElse(null), time);
+  }
+
+  @Produces
+  @Singleton
+  LostTransactionService lostTransactions(FailoverAssembly failover) {
+    return failover.lostTransactions();
   }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param primary the current primary
  * @param passedOver whether the node was promoted but failed before it was published
  * @param awaited whether the primary's commits are waiting for a synchronous standby
+ * @param lossless whether the failover is proved to have lost no acknowledged commit
  */
 public record RejoinCandidate(
     @Nullable UUID failover,
@@ -23,4 +24,18 @@ public record RejoinCandidate(
     NodeId primary,
     NodeId node,
     boolean passedOver,
-    boolean awaited) {}
+    boolean awaited,
+    boolean lossless) {
+  /** Creates a candidate whose failover is not proved lossless. */
+  public RejoinCandidate(
+      @Nullable UUID failover,
+      @Nullable UUID incident,
+      ClusterId cluster,
+      long term,
+      NodeId primary,
+      NodeId node,
+      boolean passedOver,
+      boolean awaited) {
+    this(failover, incident, cluster, term, primary, node, passedOver, awaited, false);
+  }
+}

@@ -58,6 +58,7 @@ public final class RejoinCoordinator {
    * @param incident the incident for its events, or null
    * @param why an additional reason; may be empty
    * @param onlyCopy whether it may hold rows that no other node has
+   * @param mustSave whether the command must save the diverged WAL first
    */
   private record Stranded(
       Cluster cluster,
@@ -66,7 +67,8 @@ public final class RejoinCoordinator {
       String applicationName,
       @Nullable UUID incident,
       String why,
-      boolean onlyCopy) {}
+      boolean onlyCopy,
+      boolean mustSave) {}
 
   /**
    * @param count the attempts so far
@@ -221,7 +223,8 @@ public final class RejoinCoordinator {
               StandbyNameResolver.of(old, cluster),
               rejoinCandidate.incident(),
               "",
-              onlyCopy));
+              onlyCopy,
+              !rejoinCandidate.lossless()));
     }
   }
 
@@ -302,7 +305,7 @@ public final class RejoinCoordinator {
       failoverRepository.intendFollow(cluster, node, leadership.token());
       String why = lost.obstacle(ambiguous).map(": "::concat).orElse("");
       String name = StandbyNameResolver.of(lost.standby(), lost.cluster());
-      start(new Stranded(cluster, node, lost.primary().node(), name, null, why, false));
+      start(new Stranded(cluster, node, lost.primary().node(), name, null, why, false, false));
     } catch (FailoverLogException changed) {
       if (changed.kind() == FailoverLogException.Kind.UNAVAILABLE) {
         throw changed;
@@ -396,10 +399,13 @@ public final class RejoinCoordinator {
     rejoinAction
         .get()
         .begin(
-            cluster,
-            node,
-            stranded.primary(),
-            stranded.applicationName(),
+            new RejoinAction.Request(
+                cluster,
+                node,
+                stranded.primary(),
+                stranded.applicationName(),
+                stranded.incident(),
+                stranded.mustSave()),
             result -> ended(stranded, begun, result));
   }
 
@@ -411,6 +417,19 @@ public final class RejoinCoordinator {
       attempts.computeIfPresent(node.id(), (id, made) -> made.ended(time.nanoTime()));
       running.remove(node.id(), begun);
     } else if (!result.succeeded()) {
+      return;
+    }
+    if (result.outdated()) {
+      write(
+          stranded.incident(),
+          stranded.cluster(),
+          node,
+          "node.rejoin_needed",
+          node.name()
+              + " may hold transactions that the failover lost, and rejoin.sh on "
+              + node.address().host()
+              + " is too old to save them. Nothing was changed. Install the current rejoin.sh,"
+              + " or run the old one manually to discard them");
       return;
     }
     String type = result.succeeded() ? "node.rejoin_ended" : "node.rejoin_failed";

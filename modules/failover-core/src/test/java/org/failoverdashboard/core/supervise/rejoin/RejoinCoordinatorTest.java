@@ -22,8 +22,6 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,17 +37,14 @@ class RejoinCoordinatorTest {
   private final SnapshotFactory snapshotFactory = room.situation();
   private final List<String> begun = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
+  private final List<Boolean> mustSave = new ArrayList<>();
   private final List<Consumer<RejoinAction.Result>> ends = new ArrayList<>();
   private final RejoinCoordinator rejoinCoordinator = rejoiner(Optional.of(this::begin));
 
-  private void begin(
-      Cluster cluster,
-      Node node,
-      Node primary,
-      String applicationName,
-      Consumer<RejoinAction.Result> ended) {
-    begun.add(node.name() + " follows " + primary.name());
-    names.add(applicationName);
+  private void begin(RejoinAction.Request request, Consumer<RejoinAction.Result> ended) {
+    begun.add(request.node().name() + " follows " + request.primary().name());
+    names.add(request.applicationName());
+    mustSave.add(request.mustSave());
     ends.add(ended);
   }
 
@@ -405,6 +400,18 @@ class RejoinCoordinatorTest {
             room.seen.node("alpha").id(),
             false,
             false));
+  }
+
+  @Test
+  void asksTheOperatorWhenTheScriptCannotSave() throws FailoverLogException {
+    leftOver(false);
+    tendFromTheStart();
+
+    ends.getLast().accept(new RejoinAction.Result(false, "usage", true));
+
+    assertThat(mustSave).containsExactly(true);
+    assertThat(room.events.getLast().type()).isEqualTo("node.rejoin_needed");
+    assertThat(room.events.getLast().reason()).contains("too old to save");
   }
 
   @Test

@@ -69,7 +69,9 @@ final class FailoverQueries {
         union all
         select null, null, cluster_id, node_id, false, false from fenced)
       select stranded.id, incident_id, cluster_id, cluster.term, node_id, passed_over,
-             awaits_standby, cluster.primary_node
+             awaits_standby, cluster.primary_node,
+             not passed_over and exists (select from failover
+                                         where failover.id = stranded.id and nothing_lost)
       from stranded join cluster on cluster.id = cluster_id
       where primary_node is not null and not exists (select from failover running
                         where running.cluster_id = cluster.id and running.state = 'RUNNING')
@@ -212,7 +214,8 @@ final class FailoverQueries {
                 new NodeId(row.getObject(8, UUID.class)),
                 new NodeId(row.getObject(5, UUID.class)),
                 row.getBoolean(6),
-                row.getBoolean(7)));
+                row.getBoolean(7),
+                row.getBoolean(9)));
   }
 
   boolean rejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {

@@ -1,9 +1,8 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -14,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Request;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
@@ -27,7 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
  */
 public final class RejoinCommand {
   private static final String STANDBY_NAME = "{application_name}";
-  private static final int OUTPUT_LIMIT = 2_000;
+
   private static final Duration LOOK = Duration.ofMillis(50);
 
   /** Matches a value that is safe for a shell, because ssh passes arguments to one. */
@@ -36,14 +35,31 @@ public final class RejoinCommand {
   /** Time for a terminated command to clean up. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
+  /** Matches a template that ends with the arguments of rejoin.sh. */
+  private static final Pattern CALLS_SCRIPT =
+      Pattern.compile("\\{primary_host} \\{primary_port}( \\{application_name})?$");
+
+  /** Too many arguments for a rejoin.sh that cannot save. It then only prints its usage. */
+  private static final List<String> REQUIRE_SAVE = List.of("--require", "save-diverged");
+
+  private static final String USAGE = "NODE PRIMARY_HOST PRIMARY_PORT";
+
+  /** Stores the lost-transactions report that a rejoin printed. */
+  @FunctionalInterface
+  public interface ReportStore {
+    void save(Request request, String lines) throws SQLException;
+  }
+
   private final List<String> template;
+  private final ReportStore reports;
   private final Duration limit;
   private final Time time;
 
   /**
    * @param limit the timeout of the command
    */
-  public RejoinCommand(String template, Duration limit, Time time) {
+  public RejoinCommand(String template, Duration limit, ReportStore reports, Time time) {
+    this.reports = reports;
     this.template = Arrays.stream(template.strip().split("\\s+")).toList();
     this.limit = limit;
     this.time = time;
@@ -51,17 +67,16 @@ public final class RejoinCommand {
 
   /** Runs it each time in a thread of its own. */
   public RejoinAction in(ThreadFactory threads) {
-    return (cluster, node, primary, applicationName, ended) -> {
-      Thread thread =
-          threads.newThread(() -> ended.accept(runOrStop(cluster, node, primary, applicationName)));
-      thread.setName("rejoin-" + node.name());
+    return (request, ended) -> {
+      Thread thread = threads.newThread(() -> ended.accept(runOrStop(request)));
+      thread.setName("rejoin-" + request.node().name());
       thread.start();
     };
   }
 
-  private Result runOrStop(Cluster cluster, Node node, Node primary, String applicationName) {
+  private Result runOrStop(Request request) {
     try {
-      return run(cluster, node, primary, applicationName);
+      return run(request);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       return new Result(false, "stopped because this instance is shutting down");
@@ -73,14 +88,17 @@ public final class RejoinCommand {
     return template.contains(STANDBY_NAME);
   }
 
-  List<String> arguments(Cluster cluster, Node node, Node primary, String applicationName) {
+  List<String> arguments(Request request) {
+    Node node = request.node();
+    Node primary = request.primary();
+    String applicationName = request.applicationName();
     boolean plain = PLAIN.matcher(applicationName).matches();
     Map<String, String> values =
         Map.of(
             STANDBY_NAME,
             plain ? applicationName : node.name(),
             "{cluster}",
-            cluster.name(),
+            request.cluster().name(),
             "{node}",
             node.name(),
             "{node_host}",
@@ -93,7 +111,15 @@ public final class RejoinCommand {
             primary.replicationAddress().host(),
             "{primary_port}",
             Integer.toString(primary.replicationAddress().port()));
-    return template.stream().map(word -> filled(word, values)).toList();
+    return Stream.concat(
+            template.stream().map(word -> filled(word, values)),
+            requiresSave(request) ? REQUIRE_SAVE.stream() : Stream.empty())
+        .toList();
+  }
+
+  /** Other commands keep their arguments, because additional ones could break them. */
+  private boolean requiresSave(Request request) {
+    return request.mustSave() && CALLS_SCRIPT.matcher(String.join(" ", template)).find();
   }
 
   private static String filled(String word, Map<String, String> values) {
@@ -104,26 +130,22 @@ public final class RejoinCommand {
     return filled;
   }
 
-  Result run(Cluster cluster, Node node, Node primary, String applicationName)
-      throws InterruptedException {
+  Result run(Request request) throws InterruptedException {
     try {
-      Process process =
-          new ProcessBuilder(arguments(cluster, node, primary, applicationName))
-              .redirectErrorStream(true)
-              .start();
+      Process process = new ProcessBuilder(arguments(request)).redirectErrorStream(true).start();
       process.getOutputStream().close();
-      return await(process);
+      return await(process, request);
     } catch (IOException notStarted) {
       return new Result(false, "cannot start the command: " + notStarted.getMessage());
     }
   }
 
-  private Result await(Process process) throws IOException, InterruptedException {
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private Result await(Process process, Request request) throws IOException, InterruptedException {
+    RejoinOutput printed = new RejoinOutput(lines -> reports.save(request, lines));
     long begun = time.nanoTime();
     try {
       while (!process.waitFor(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-        readWhatIsThere(process.getInputStream(), printed);
+        readAvailable(process.getInputStream(), printed);
         if (time.nanoTime() - begun >= limit.toNanos()) {
           stop(process);
           return new Result(false, "timed out after " + limit);
@@ -133,18 +155,15 @@ public final class RejoinCommand {
       process.destroy();
       throw stopped;
     }
-    readWhatIsThere(process.getInputStream(), printed);
-    return new Result(process.exitValue() == 0, printed.toString(StandardCharsets.UTF_8).strip());
+    readAvailable(process.getInputStream(), printed);
+    String output = printed.finish();
+    boolean succeeded = process.exitValue() == 0;
+    return new Result(
+        succeeded, output, !succeeded && requiresSave(request) && output.contains(USAGE));
   }
 
-  /** Keeps the start of the output and drains the rest, so that the command never blocks. */
-  private static void readWhatIsThere(InputStream output, ByteArrayOutputStream printed)
-      throws IOException {
-    int there = output.available();
-    if (there > 0) {
-      byte[] read = output.readNBytes(there);
-      printed.write(read, 0, Math.min(read.length, OUTPUT_LIMIT - printed.size()));
-    }
+  private static void readAvailable(InputStream output, RejoinOutput printed) throws IOException {
+    printed.append(output.readNBytes(output.available()));
   }
 
   /** Also stops child processes, which would interfere with the next attempt. */

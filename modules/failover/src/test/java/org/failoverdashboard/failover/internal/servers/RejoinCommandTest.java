@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -39,7 +40,7 @@ class RejoinCommandTest {
   void substitutesPlaceholdersWithoutSplitting() {
     RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
 
-    assertThat(command.arguments(cluster, old, primary, "pg_old"))
+    assertThat(command.arguments(request("pg_old", true)))
         .containsExactly("ssh", "old.example", "rejoin", "new.example:5402");
   }
 
@@ -47,16 +48,15 @@ class RejoinCommandTest {
   void omitsNameWithShellMetacharacters() {
     RejoinCommand command = command("rejoin {application_name}");
 
-    assertThat(command.arguments(cluster, old, primary, "15/main"))
-        .containsExactly("rejoin", "15/main");
+    assertThat(command.arguments(request("15/main", true))).containsExactly("rejoin", "15/main");
     for (String name : new String[] {"db us", "$(id)", "a;b", "-x", "*", ""}) {
-      assertThat(command.arguments(cluster, old, primary, name)).containsExactly("rejoin", "old");
+      assertThat(command.arguments(request(name, true))).containsExactly("rejoin", "old");
     }
   }
 
   @Test
   void runsWithoutShell() throws InterruptedException {
-    Result result = command("echo {cluster};id $HOME").run(cluster, old, primary, "pg_old");
+    Result result = command("echo {cluster};id $HOME").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isTrue();
     assertThat(result.output()).isEqualTo("orders;id $HOME");
@@ -64,7 +64,7 @@ class RejoinCommandTest {
 
   @Test
   void returnsOutputOfFailedCommand() throws InterruptedException {
-    Result result = command("ls /no/such/place").run(cluster, old, primary, "pg_old");
+    Result result = command("ls /no/such/place").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isFalse();
     assertThat(result.output()).contains("/no/such/place");
@@ -72,7 +72,7 @@ class RejoinCommandTest {
 
   @Test
   void reportsMissingCommand() throws InterruptedException {
-    Result result = command("no-such-command {node}").run(cluster, old, primary, "pg_old");
+    Result result = command("no-such-command {node}").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isFalse();
     assertThat(result.output()).contains("no-such-command");
@@ -85,7 +85,7 @@ class RejoinCommandTest {
     Path script = directory.resolve("rejoin");
     Files.writeString(script, "sleep 60 & echo started $!");
 
-    Result result = command("bash " + script).run(cluster, old, primary, "pg_old");
+    Result result = command("bash " + script).run(request("pg_old", true));
 
     assertThat(result.succeeded()).isTrue();
     assertThat(result.output()).startsWith("started ");
@@ -96,7 +96,7 @@ class RejoinCommandTest {
   @Test
   @Timeout(20)
   void drainsOutputBeyondLimit() throws InterruptedException {
-    Result result = command("seq 200000").run(cluster, old, primary, "pg_old");
+    Result result = command("seq 200000").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isTrue();
     assertThat(result.output()).startsWith("1\n2\n").hasSizeLessThanOrEqualTo(2_000);
@@ -105,9 +105,10 @@ class RejoinCommandTest {
   @Test
   @Timeout(20)
   void stopsCommandOnTimeout() throws InterruptedException {
-    RejoinCommand command = new RejoinCommand("sleep 60", Duration.ofMillis(200), new SystemTime());
+    RejoinCommand command =
+        new RejoinCommand("sleep 60", Duration.ofMillis(200), (_, _) -> {}, new SystemTime());
 
-    Result result = command.run(cluster, old, primary, "pg_old");
+    Result result = command.run(request("pg_old", true));
 
     assertThat(result.succeeded()).isFalse();
     assertThat(result.output()).contains("timed out");
@@ -120,15 +121,33 @@ class RejoinCommandTest {
     Path started = directory.resolve("started");
     Files.writeString(script, "sleep 60 & echo $! > " + started + "; wait");
 
-    new RejoinCommand("bash " + script, Duration.ofSeconds(1), new SystemTime())
-        .run(cluster, old, primary, "pg_old");
+    new RejoinCommand("bash " + script, Duration.ofSeconds(1), (_, _) -> {}, new SystemTime())
+        .run(request("pg_old", true));
 
     long copy = Long.parseLong(Files.readString(started).strip());
     assertThat(ProcessHandle.of(copy).filter(ProcessHandle::isAlive)).isEmpty();
   }
 
+  @Test
+  void oldScriptRunsOnlyAfterALosslessFailover() throws Exception {
+    Path script = directory.resolve("rejoin");
+    Files.writeString(
+        script, "[ $# = 3 ] || [ $# = 4 ] || { echo $0 NODE PRIMARY_HOST PRIMARY_PORT; exit 1; }");
+    for (String name : List.of("", " {application_name}")) {
+      RejoinCommand command =
+          command("bash " + script + " {node} {primary_host} {primary_port}" + name);
+
+      assertThat(command.run(request("old", true)).outdated()).isTrue();
+      assertThat(command.run(request("old", false)).succeeded()).isTrue();
+    }
+  }
+
+  private RejoinAction.Request request(String applicationName, boolean mustSave) {
+    return new RejoinAction.Request(cluster, old, primary, applicationName, null, mustSave);
+  }
+
   private static RejoinCommand command(String template) {
-    return new RejoinCommand(template, Duration.ofSeconds(10), new SystemTime());
+    return new RejoinCommand(template, Duration.ofSeconds(10), (_, _) -> {}, new SystemTime());
   }
 
   private static Node node(String name, int number) {

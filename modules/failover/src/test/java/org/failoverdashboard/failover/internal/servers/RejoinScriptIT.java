@@ -11,6 +11,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.failover.api.LostTransactionReport;
+import org.failoverdashboard.failover.api.LostTransactionReport.LostChange;
+import org.failoverdashboard.failover.internal.lost.ScriptReport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,10 +54,49 @@ class RejoinScriptIT {
     run(asPostgres("bash", directory + "/trial.sh", "disks", "copy", port(), port()));
   }
 
+  @Test
+  void killedRewindEndsInABaseBackupAndReportsWhatWasLost() throws Exception {
+    ScriptReport.Parts parts = diverge("interrupted");
+
+    ScriptReport script = new ScriptReport("a", parts.summary());
+    LostTransactionReport report = script.report(true);
+    assertThat(report.transactionCount()).isEqualTo(5);
+    assertThat(report.transactions().stream().flatMap(each -> each.changes().stream()))
+        .filteredOn(change -> !change.table().contains("pg_catalog."))
+        .containsExactly(
+            new LostChange("postgres.public.orders", 1, 0, 0),
+            new LostChange("postgres.public.orders", 1, 1, 1),
+            new LostChange("postgres.public.other", 3, 0, 0),
+            new LostChange("-a b.public.T x", 1, 0, 0));
+    assertThat(report.tables().stream().mapToLong(table -> table.rows()).sum()).isEqualTo(7);
+    assertThat(script.rows(report.tables().getFirst().id(), parts.rows()).orElseThrow().rows())
+        .map(row -> row.updated() + " " + row.values())
+        .containsExactlyInAnyOrder(
+            "false [10, begun before the fork]", "true [1, null]", "false [13, it's \"é\"\n\\]");
+    assertThat(parts.summary()).doesNotContain("\"gap\"", "begun before");
+  }
+
+  @Test
+  void primaryThatDivergedBeforeTheForkGetsABaseBackup() throws Exception {
+    ScriptReport.Parts parts = diverge("snapshot");
+
+    assertThat(directory.resolve("output")).content().contains("pg_rewind cannot detect");
+    assertThat(new ScriptReport("a", parts.summary()).report(true).transactions()).hasSize(2);
+  }
+
+  private ScriptReport.Parts diverge(String scenario) throws Exception {
+    run(asPostgres("bash", directory + "/diverged.sh", scenario, port(), port()));
+    List<String> reports = new ArrayList<>();
+    new RejoinOutput(reports::add).append(Files.readAllBytes(directory.resolve("output")));
+    assertThat(reports).hasSize(1);
+    return ScriptReport.split(reports.getFirst());
+  }
+
   @BeforeEach
   void give() throws Exception {
     Files.copy(Path.of("../failover/src/main/bash/rejoin.sh"), directory.resolve("rejoin.sh"));
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
+    Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
     if (isRoot()) {
       run(List.of("chown", "-R", "postgres", directory.toString()));
     }

@@ -72,7 +72,9 @@ public final class SecretKeyRotation {
               "sealed_id_token",
               "session"),
           new EncryptedColumn(
-              "notification channel addresses", "alert_channel", "id", "sealed_target", "name"));
+              "notification channel addresses", "alert_channel", "id", "sealed_target", "name"),
+          new EncryptedColumn(
+              "lost rows", "lost_transaction_report", "incident_id", "sealed_rows", "node"));
 
   private final AesGcmCipher now;
   private final AesGcmCipher before;

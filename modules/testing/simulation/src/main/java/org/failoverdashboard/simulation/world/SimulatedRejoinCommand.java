@@ -3,7 +3,6 @@ package org.failoverdashboard.simulation.world;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
@@ -18,12 +17,11 @@ final class SimulatedRejoinCommand implements RejoinAction {
   }
 
   @Override
-  public void begin(
-      Cluster cluster, Node node, Node primary, String applicationName, Consumer<Result> ended) {
-    SimulatedServer server = simulationRun.server(node.name());
+  public void begin(Request request, Consumer<Result> ended) {
+    SimulatedServer server = simulationRun.server(request.node().name());
     simulationRun
         .scheduler()
-        .at(simulationRun.scheduler().now(), () -> begin(server, primary, ended));
+        .at(simulationRun.scheduler().now(), () -> begin(server, request.primary(), ended));
   }
 
   private void begin(SimulatedServer server, Node primary, Consumer<Result> ended) {

@@ -1,0 +1,253 @@
+package org.failoverdashboard.failover.internal.lost;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.failoverdashboard.failover.api.LostRows;
+import org.failoverdashboard.failover.api.LostTransactionReport;
+import org.failoverdashboard.failover.api.LostTransactionReport.LostChange;
+import org.failoverdashboard.failover.api.LostTransactionReport.LostTable;
+import org.failoverdashboard.failover.api.LostTransactionReport.LostTransaction;
+import org.failoverdashboard.failover.api.LostTransactionReport.SavedFiles;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the JSON lines of rejoin.sh's report. Lines refer to a table by its file, as WAL records
+ * do. Unknown line types are ignored, so that a newer script works. Invalid lines cause an {@link
+ * IllegalArgumentException} that never quotes row values.
+ */
+public final class ScriptReport {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Map<String, String> GAPS =
+      Map.of(
+          "wal",
+              "Part of the diverged WAL was missing or could not be read with pg_waldump. More transactions may have been lost.",
+          "row_limit",
+              "The downloads are incomplete, because the rows exceed REPORT_ROWS or 8 MB. The saved WAL contains all changes.",
+          "unreadable",
+              "Some table names or rows could not be read. See report.log in the saved directory.");
+
+  /** The lines that viewers may read, and the lines with row values. */
+  public record Parts(String summary, String rows) {}
+
+  private final String node;
+  private final Map<String, List<JsonNode>> linesByType;
+  private final Map<String, JsonNode> tables;
+
+  public ScriptReport(String node, String summary) {
+    this.node = node;
+    linesByType =
+        summary
+            .lines()
+            .map(ScriptReport::parse)
+            .collect(Collectors.groupingBy(line -> text(line, "type")));
+    tables = byFile("table");
+    if (lines("begin").size() != 1) {
+      throw new IllegalArgumentException("the report must have exactly one header");
+    }
+  }
+
+  /** Separates the row values, and leaves their counts in the summary. */
+  public static Parts split(String report) {
+    StringBuilder summary = new StringBuilder();
+    StringBuilder rows = new StringBuilder();
+    Map<String, Long> counts = new HashMap<>();
+    report
+        .lines()
+        .forEach(each -> {
+          JsonNode line = parse(each);
+          if (text(line, "type").equals("row")) {
+            counts.merge(text(line, "file"), 1L, Long::sum);
+            rows.append(line).append('\n');
+          } else {
+            summary.append(line).append('\n');
+          }
+        });
+    counts.forEach((file, count) ->
+        summary
+            .append(
+                JSON.createObjectNode()
+                    .put("type", "row_count")
+                    .put("file", file)
+                    .put("count", count))
+            .append('\n'));
+    return new Parts(summary.toString(), rows.toString());
+  }
+
+  /** Builds the report. It offers no rows unless {@code rowsStored} is set. */
+  public LostTransactionReport report(boolean rowsStored) {
+    JsonNode header = lines("begin").getFirst();
+    Map<String, JsonNode> counts = rowsStored ? byFile("row_count") : Map.of();
+    List<LostTransaction> transactions =
+        lines("transaction").stream().map(this::transaction).toList();
+    long total =
+        lines("totals").stream()
+            .mapToLong(line -> number(line, "transactions"))
+            .findFirst()
+            .orElse(transactions.size());
+    return new LostTransactionReport(
+        node,
+        header.path("timeline").asInt(),
+        text(header, "diverged_at"),
+        new SavedFiles(
+            text(header, "directory"), number(header, "bytes"), header.path("days").asInt()),
+        total,
+        lines("totals").stream()
+            .flatMap(this::changes)
+            .map(change -> table(change, counts.get(text(change, "file"))))
+            .toList(),
+        transactions,
+        limitations(header, total, rowsStored));
+  }
+
+  /** Returns the rows of the table with that id, or empty if there are none. */
+  public Optional<LostRows> rows(String id, String rowLines) {
+    return tables.values().stream()
+        .filter(table -> id(table).equals(id))
+        .findFirst()
+        .map(table ->
+            new LostRows(
+                text(table, "database"),
+                text(table, "schema"),
+                text(table, "name"),
+                elements(table, "columns").map(JsonNode::asText).toList(),
+                elements(table, "key").map(JsonNode::asText).toList(),
+                rowLines
+                    .lines()
+                    .map(ScriptReport::parse)
+                    .filter(row -> id(row).equals(id))
+                    .map(ScriptReport::row)
+                    .toList()))
+        .filter(found -> !found.rows().isEmpty());
+  }
+
+  private static LostRows.Row row(JsonNode line) {
+    List<@Nullable String> values = new ArrayList<>();
+    line.path("values").forEach(value -> values.add(value.textValue()));
+    return new LostRows.Row(number(line, "xid"), line.path("updated").asBoolean(), values);
+  }
+
+  private List<String> limitations(JsonNode header, long total, boolean rowsStored) {
+    List<String> all = new ArrayList<>();
+    lines("gap").stream()
+        .map(gap -> GAPS.getOrDefault(text(gap, "reason"), "The report is incomplete."))
+        .distinct()
+        .forEach(all::add);
+    int listed = lines("transaction").size();
+    if (total > listed) {
+      all.add(
+          "Only the first "
+              + listed
+              + " transactions are listed. The file transactions.jsonl in the saved directory has all of them.");
+    }
+    if (!rowsStored && !lines("row_count").isEmpty()) {
+      all.add(
+          "The rows have expired, or could not be encrypted for storage. They were also written to report.jsonl in the saved directory.");
+    }
+    if (total > 0) {
+      all.add("The WAL does not show whether a client received the acknowledgement of a commit.");
+      all.add(
+          "Downloads contain the last version of each inserted or updated row. Deleted rows are only counted. DDL and TRUNCATE appear as changes to pg_catalog.");
+      all.add(
+          "Changes that a long transaction made before "
+              + text(header, "scanned_from")
+              + " are not included.");
+    }
+    all.add("Unlogged tables, sequences and uncommitted prepared transactions are not covered.");
+    return all;
+  }
+
+  private LostTransaction transaction(JsonNode line) {
+    try {
+      return new LostTransaction(
+          number(line, "xid"),
+          text(line, "lsn"),
+          Instant.parse(text(line, "time")),
+          changes(line).map(this::change).toList());
+    } catch (DateTimeParseException invalid) {
+      throw new IllegalArgumentException("the report has an invalid commit time", invalid);
+    }
+  }
+
+  private LostChange change(JsonNode change) {
+    return new LostChange(
+        name(text(change, "file")),
+        number(change, "inserts"),
+        number(change, "updates"),
+        number(change, "deletes"));
+  }
+
+  private LostTable table(JsonNode change, @Nullable JsonNode rowCount) {
+    LostChange total = change(change);
+    return new LostTable(
+        id(change),
+        total.table(),
+        total.inserts(),
+        total.updates(),
+        total.deletes(),
+        rowCount == null ? 0 : number(rowCount, "count"));
+  }
+
+  /** Skips TOAST tables, whose chunks belong to rows that are already counted. */
+  private Stream<JsonNode> changes(JsonNode line) {
+    return elements(line, "changes")
+        .filter(change -> {
+          JsonNode table = tables.get(text(change, "file"));
+          return table == null || !text(table, "schema").equals("pg_toast");
+        });
+  }
+
+  /** A table that was later dropped, truncated or rewritten is known only by its file. */
+  private String name(String file) {
+    JsonNode table = tables.get(file);
+    return table == null
+        ? "unknown table (file " + file + ")"
+        : Stream.of("database", "schema", "name")
+            .filter(table::hasNonNull)
+            .map(part -> text(table, part))
+            .collect(Collectors.joining("."));
+  }
+
+  private String id(JsonNode line) {
+    return node + "-" + text(line, "file").replace('/', '-');
+  }
+
+  private List<JsonNode> lines(String type) {
+    return linesByType.getOrDefault(type, List.of());
+  }
+
+  private Map<String, JsonNode> byFile(String type) {
+    return lines(type).stream()
+        .collect(Collectors.toMap(line -> text(line, "file"), line -> line, (first, _) -> first));
+  }
+
+  private static Stream<JsonNode> elements(JsonNode line, String field) {
+    return StreamSupport.stream(line.path(field).spliterator(), false);
+  }
+
+  private static String text(JsonNode line, String field) {
+    return line.path(field).asText();
+  }
+
+  private static long number(JsonNode line, String field) {
+    return line.path(field).asLong();
+  }
+
+  private static JsonNode parse(String line) {
+    try {
+      return JSON.readTree(line);
+    } catch (JsonProcessingException _) {
+      throw new IllegalArgumentException("the report has a line that is not valid JSON");
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package org.failoverdashboard.failover.internal.lost;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.failover.api.LostTransactionReport;
+import org.failoverdashboard.fixtures.ControlPostgres;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LostTransactionStoreIT {
+  private static final UUID ID = new UUID(0, 1);
+  private static final String TABLE = "old-1663-5-9";
+  private static final Actor ADMIN = Actor.person("admin");
+  private static final String REPORT =
+      """
+      {"type":"begin","timeline":1,"diverged_at":"0/8","directory":"/saved","bytes":9,"days":30}
+      {"type":"totals","transactions":2,"changes":[{"file":"1663/5/9","inserts":2}]}
+      {"type":"table","file":"1663/5/9","database":"d","schema":"s","name":"t","columns":["c"]}
+      {"type":"row","file":"1663/5/9","xid":7,"values":["confidential"]}
+      """;
+
+  @Test
+  void rowsAreEncryptedAuditedAndExpire(@TempDir Path directory) throws SQLException {
+    try (ControlPostgres control = new ControlPostgres(directory)) {
+      DataSource database = control.dataSource();
+      Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
+      List<DomainEvent> audited = new ArrayList<>();
+      LostTransactionStore store = store(database, audited);
+
+      store.save(rejoin(), REPORT);
+      store.save(rejoin(), REPORT.lines().findFirst().orElseThrow()); // a retry that found less
+      store.expireRows();
+
+      assertThat(store.reports(ID).getFirst().tables())
+          .containsExactly(new LostTransactionReport.LostTable(TABLE, "d.s.t", 2, 0, 0, 1));
+      String stored =
+          Sql.one(
+              database,
+              "select report || encode(sealed_rows, 'escape') from lost_transaction_report",
+              row -> row.getString(1));
+      assertThat(stored).doesNotContain("confidential");
+      assertThat(store.download(ID, "other", ADMIN)).isEmpty();
+      assertThat(store.download(ID, TABLE, ADMIN).orElseThrow().rows())
+          .map(row -> row.values().toString())
+          .containsExactly("[confidential]");
+      assertThat(audited).map(DomainEvent::actor).containsExactly(ADMIN);
+
+      Sql.update(
+          database, "update lost_transaction_report set created_at = now() - interval '31 days'");
+      store.expireRows();
+
+      assertThat(store.download(ID, TABLE, ADMIN)).isEmpty();
+      assertThat(store.reports(ID).getFirst().limitations()).anyMatch(it -> it.contains("expired"));
+    }
+  }
+
+  private static LostTransactionStore store(DataSource database, List<DomainEvent> audited) {
+    String key =
+        Base64.getEncoder().encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(UTF_8));
+    return new LostTransactionStore(
+        database,
+        SecretTools.cipher(key, null),
+        (_, events) -> audited.addAll(events),
+        new EventEmitter(_ -> {}, UUID::randomUUID, new SystemTime()),
+        Actor.observer("one"));
+  }
+
+  private static RejoinAction.Request rejoin() {
+    Node node = NodeFixtures.node(ID, "old", "here", new HostPort("old.example", 5432));
+    Cluster cluster =
+        new Cluster(
+            new ClusterId(ID), "orders", Policy.FASTEST, List.of(node), 1, node.id(), false, 0);
+    return new RejoinAction.Request(cluster, node, node, "old", ID, true);
+  }
+}

@@ -1,0 +1,14 @@
+package org.failoverdashboard.web.rest;
+
+/** Formats user text for CSV downloads (RFC 4180). */
+public final class Csv {
+  private Csv() {}
+
+  /** Quotes a cell and prefixes formulas with an apostrophe (OWASP, "CSV Injection"). */
+  public static String cell(String text) {
+    boolean formula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
+    String harmless = formula ? "'" + text : text;
+    boolean plain = harmless.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
+    return plain ? harmless : '"' + harmless.replace("\"", "\"\"") + '"';
+  }
+}

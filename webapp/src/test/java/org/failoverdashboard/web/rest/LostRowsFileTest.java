@@ -1,0 +1,54 @@
+package org.failoverdashboard.web.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.failover.api.LostRows;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class LostRowsFileTest {
+  private final StringBuilder file = new StringBuilder();
+
+  @Test
+  void csvDistinguishesNullAndEscapesFormulas() throws IOException {
+    LostRowsFile.csv(table("t", row(false, null), row(false, ""), row(true, "=A1,\"x\"")), file);
+
+    assertThat(file.toString().lines())
+        .containsExactly(
+            "lost_xid,lost_operation,id,note",
+            "7,insert,-1,",
+            "7,insert,-1,\"\"",
+            "7,update,-1,\"'=A1,\"\"x\"\"\"");
+  }
+
+  @Test
+  void sqlKeepsEachRowOnOneLineAndCommentsOutUpdates() throws IOException {
+    LostRowsFile.sql(table("a\"\nb", row(false, null), row(true, "it's\n\\")), file);
+
+    String insert =
+        "INSERT INTO \"public\".U&\"a\"\"\\000ab\" (\"id\",\"note\") OVERRIDING SYSTEM VALUE VALUES ";
+    assertThat(file.toString().lines())
+        .endsWith(
+            "BEGIN;",
+            insert + "('-1',NULL); -- xid 7",
+            "-- "
+                + insert
+                + "('-1',E'it''s\\u000a\\\\') ON CONFLICT (\"id\") DO UPDATE SET \"note\" = excluded.\"note\"; -- xid 7",
+            "COMMIT;");
+  }
+
+  private static LostRows table(String name, LostRows.Row... rows) {
+    return new LostRows(
+        "shop", "public", name, List.of("id", "note"), List.of("id"), List.of(rows));
+  }
+
+  private static LostRows.Row row(boolean updated, @Nullable String note) {
+    List<@Nullable String> values = new ArrayList<>();
+    values.add("-1");
+    values.add(note);
+    return new LostRows.Row(7, updated, values);
+  }
+}
