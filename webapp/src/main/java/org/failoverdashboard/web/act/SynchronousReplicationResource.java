@@ -4,6 +4,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -83,6 +84,8 @@ public class SynchronousReplicationResource {
   @Inject private LiveClusterViews views;
   @Inject private Time time;
 
+  @GET
+  @Path("clusters/{name}/lose-nothing")
   @Operation(
       summary = "Preview synchronous replication and its commit latency",
       description =

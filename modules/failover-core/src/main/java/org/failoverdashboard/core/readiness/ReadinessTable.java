@@ -33,6 +33,7 @@ public final class ReadinessTable {
               SwitchoverChecks.ROWS,
               RejoinChecks.ROWS,
               ProtectionChecks.ROWS,
+              RegionChecks.ROWS,
               HookChecks.ROWS,
               MaintenanceChecks.ROWS)
           .flatMap(List::stream)

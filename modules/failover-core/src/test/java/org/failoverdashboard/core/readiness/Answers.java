@@ -18,6 +18,8 @@ import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class Answers {
   private static final String NAMES = "ANY 1 (alpha, beta, gamma)";
 
   final TestCluster cluster;
+  private SynchronousGoal goal = SynchronousGoal.NONE;
   private TimingProfile profile = TimingProfile.BALANCED;
   private final Map<String, List<Fact>> facts = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
@@ -106,6 +109,11 @@ final class Answers {
     return this;
   }
 
+  Answers goal(SynchronousGoal chosen) {
+    goal = chosen;
+    return this;
+  }
+
   Answers profile(TimingProfile chosen) {
     profile = chosen;
     return this;
@@ -115,7 +123,10 @@ final class Answers {
     DecisionSnapshot base = cluster.snapshot();
     Cluster declared = base.observations().cluster();
     return new DecisionSnapshot(
-        base.observations().with(declared.with(profile.applyTo(declared.policy()))),
+        base.observations()
+            .with(
+                declared.with(
+                    profile.applyTo(declared.policy()).with(PolicyField.SYNCHRONOUS_GOAL, goal))),
         base.diagnosis(),
         base.votes(),
         base.circumstances(),

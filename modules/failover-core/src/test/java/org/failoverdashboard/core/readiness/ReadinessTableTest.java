@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
@@ -17,6 +18,7 @@ import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,34 @@ class ReadinessTableTest {
 
   private static Stream<Case> cases() {
     return Stream.of(
+        new Case(
+            _ -> new Answers(TestCluster.healthy().region("gamma", "region-alpha")),
+            "region-loses-data",
+            "region-prevents-failover",
+            "region-blocks-commits"),
+        new Case(
+            _ ->
+                new Answers(
+                    TestCluster.healthy()
+                        .region("beta", "region-alpha")
+                        .region("gamma", "region-alpha")),
+            "region-prevents-failover"),
+        new Case(
+            _ -> new Answers(TestCluster.healthy().region("gamma", "region-beta")),
+            "region-blocks-commits"),
+        new Case(
+            it ->
+                it.set(
+                    "beta",
+                    "synchronous_standby_names",
+                    ManagedStandbyNames.of(List.of("alpha", "gamma"))),
+            "synchronous-list-unmanaged beta"),
+        new Case(
+            it -> it.goal(SynchronousGoal.REGION).set("alpha", "synchronous_standby_names", ""),
+            "synchronous-goal-unmet alpha",
+            "region-loses-data",
+            "synchronous-list-unmanaged beta",
+            "synchronous-list-unmanaged gamma"),
         new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"),
         new Case(
             _ ->
@@ -167,7 +197,8 @@ class ReadinessTableTest {
                   .forEach(node -> servers.set(node, "synchronous_standby_names", ""));
               return servers;
             },
-            "loss-not-allowed"),
+            "loss-not-allowed",
+            "region-loses-data"),
         new Case(
             it -> it.set("alpha", "max_connections", "200").set("gamma", "max_connections", "200"),
             "limits-below-primary beta"),
@@ -223,7 +254,8 @@ class ReadinessTableTest {
         new Case(
             it ->
                 lenient(FailureResponse.FAIL_OVER).says("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
-            "not-followed beta"),
+            "not-followed beta",
+            "region-loses-data"),
         new Case(
             it -> it.says("beta", Kind.MISSING_PROGRAM, "restore_command", "/opt/fetch", ""),
             "restore-command-missing beta",
@@ -288,7 +320,11 @@ class ReadinessTableTest {
                 it.lacks("end-sessions-of-superusers")
                     .says("alpha", Kind.SUPERUSER_SESSION, "postgres", "agent", "4711"),
             "superuser-session alpha"),
-        new Case(_ -> new Answers(healthyWith("ROLE app")), "does-not-wait alpha", "silence-waits"),
+        new Case(
+            _ -> new Answers(healthyWith("ROLE app")),
+            "does-not-wait alpha",
+            "silence-waits",
+            "region-prevents-failover"),
         new Case(_ -> new Answers(healthyWith("SUBSCRIPTION feed")), "does-not-wait alpha"),
         new Case(it -> it.silent("beta", Kind.RECEIVER), "no-wal beta"),
         new Case(
@@ -321,7 +357,8 @@ class ReadinessTableTest {
                 lenient(FailureResponse.FAIL_OVER)
                     .lacks("keep-slots")
                     .set("beta", "primary_slot_name", "beta"),
-            "slots-missing gamma"),
+            "slots-missing gamma",
+            "region-loses-data"),
         new Case(
             it -> it.says("gamma", Kind.PASSWORD_LINE, "alpha", "5432", ""),
             "no-password-line gamma",
@@ -386,7 +423,10 @@ class ReadinessTableTest {
             "away-from-home beta"),
         new Case(
             it -> it.set("beta", "synchronous_standby_names", ""), "less-protected-after beta"),
-        new Case(it -> it.set("alpha", "synchronous_standby_names", ""), "waits-no-more alpha"),
+        new Case(
+            it -> it.set("alpha", "synchronous_standby_names", ""),
+            "waits-no-more alpha",
+            "region-loses-data"),
         new Case(
             it ->
                 it.set("alpha", "archive_mode", "on")
@@ -424,11 +464,16 @@ class ReadinessTableTest {
                         "synchronous_standby_names",
                         "ANY 1 (\"alpha\", \"beta\", \"gamma\")"),
             "too-few-nodes alpha",
-            "loss-not-allowed"),
+            "loss-not-allowed",
+            "region-blocks-commits"),
         new Case(
             it -> it.set("alpha", "default_transaction_read_only", "on", "user"),
             "read-only-role alpha"),
-        new Case(_ -> lenient(FailureResponse.ALERT), "silence-waits"),
+        new Case(
+            _ -> lenient(FailureResponse.ALERT),
+            "silence-waits",
+            "region-loses-data",
+            "region-prevents-failover"),
         new Case(it -> it.set("beta", "restore_command", "true"), "archive-first beta"),
         new Case(it -> it.says("alpha", Kind.LOST_SLOT, "beta", "lost", ""), "lost-slot alpha"),
         new Case(it -> it.says("beta", Kind.XMIN_SLOT, "gamma", "730", ""), "xmin-slot beta"),
@@ -590,7 +635,9 @@ class ReadinessTableTest {
 
     assertThat(servers.readiness().findings())
         .extracting(Finding::consequence)
-        .singleElement(InstanceOfAssertFactories.STRING)
+        .hasSize(2)
+        .allSatisfy(it -> assertThat(it).contains("matches any receiver"))
+        .first(InstanceOfAssertFactories.STRING)
         .contains(
             "because it may still be serving clients: synchronous_standby_names matches any"
                 + " receiver");
@@ -661,7 +708,8 @@ class ReadinessTableTest {
         .forEach(node -> servers.set(node, "synchronous_standby_names", ""));
 
     assertThat(servers.found())
-        .containsExactlyInAnyOrder("loss-not-allowed", "automatic-failover-off");
+        .containsExactlyInAnyOrder(
+            "loss-not-allowed", "automatic-failover-off", "region-loses-data");
   }
 
   /** Whoever does not check the name of a certificate streams from any host. */

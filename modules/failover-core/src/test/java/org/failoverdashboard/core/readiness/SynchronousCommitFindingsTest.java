@@ -119,7 +119,11 @@ class SynchronousCommitFindingsTest {
     TestCluster cluster = TestCluster.healthy().maxLossBytes(16 << 20).maintenance("gamma");
 
     assertThat(new Answers(cluster).found())
-        .containsExactlyInAnyOrder("commits-would-wait", "silence-waits");
+        .containsExactlyInAnyOrder(
+            "commits-would-wait",
+            "silence-waits",
+            "region-prevents-failover",
+            "region-blocks-commits");
   }
 
   /** It starts to receive from another primary only when its replay has come to the end. */
