@@ -42,16 +42,16 @@ class HttpSenderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "200, Taken",
-    "202, Taken",
+    "200, Delivered",
+    "202, Delivered",
     "302, Refused",
     "400, Refused",
     "401, Refused",
     "404, Refused",
-    "408, Later",
-    "429, Later",
-    "500, Later",
-    "503, Later"
+    "408, RetryLater",
+    "429, RetryLater",
+    "500, RetryLater",
+    "503, RetryLater"
   })
   void mapsHttpStatusToDeliveryResult(int status, String kind) throws InterruptedException {
     receiver.answerNext(status);

@@ -260,7 +260,7 @@ class ReplicationSlotReconcilerTest
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("node.slot_dropped");
-          assertThat(event.reason()).endsWith("beta needs a new copy");
+          assertThat(event.reason()).endsWith("beta needs a new base backup");
         });
   }
 
