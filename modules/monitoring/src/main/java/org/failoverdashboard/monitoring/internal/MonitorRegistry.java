@@ -51,7 +51,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs a monitor for each node in the inventory and provides their latest results. */
 final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private record NodeThread(
-      Node node, Policy policy, ExitEvidence evidence, List<Thread> threads) {}
+      Node node, Policy policy, NodeMonitor monitor, Thread thread, ConnectionThread connections) {}
+
+  private record ConnectionThread(ExitEvidence evidence, Thread thread) {}
 
   private record WriteThread(Policy policy, JdbcWriteProbeConnection writer, Thread thread) {}
 
@@ -213,18 +215,18 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
         && current.policy().equals(cluster.policy())) {
       return;
     }
-    stop(node.id());
     JdbcProbeSessions server = new JdbcProbeSessions(node, connector, limiter, probe);
-    // A policy change during an outage must not discard the proof that the server is down.
-    ExitEvidence evidence =
-        current != null && current.node().address().equals(node.address())
-            ? current.evidence()
-            : new ExitEvidence();
+    ConnectionThread connections;
+    if (current != null && current.node().address().equals(node.address())) {
+      // The idle session stays open, or a crash during this change would leave no evidence.
+      current.thread().interrupt();
+      connections = current.connections();
+    } else {
+      stop(node.id());
+      connections = probeConnections(watch, node, server);
+    }
     NodeMonitor monitor =
-        new NodeMonitor(server, cluster.policy(), evidence, sink(watch, node), time);
-    ConnectionProbe connections =
-        new ConnectionProbe(
-            node.id(), server::openInBackground, watch, evidence, monitor::reconnect, time);
+        new NodeMonitor(server, cluster.policy(), connections.evidence(), sink(watch, node), time);
     String name = cluster.name() + "-" + node.name();
     Thread probing =
         startLoop(
@@ -233,9 +235,17 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
               server.awaitPermit();
               monitor.run();
             });
-    Thread connecting = startLoop("connect-" + name, connections::run);
-    running.put(
-        node.id(), new NodeThread(node, cluster.policy(), evidence, List.of(probing, connecting)));
+    running.put(node.id(), new NodeThread(node, cluster.policy(), monitor, probing, connections));
+  }
+
+  private ConnectionThread probeConnections(
+      ClusterMonitor watch, Node node, JdbcProbeSessions server) {
+    ExitEvidence evidence = new ExitEvidence();
+    Runnable onShutdown =
+        () -> Optional.ofNullable(running.get(node.id())).ifPresent(it -> it.monitor().reconnect());
+    var connections =
+        new ConnectionProbe(node.id(), server::openInBackground, watch, evidence, onShutdown, time);
+    return new ConnectionThread(evidence, startLoop("connect-" + node.name(), connections::run));
   }
 
   private void tryWrites(ClusterMonitor watch, Cluster cluster) {
@@ -271,7 +281,8 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private void stop(NodeId node) {
     NodeThread monitor = running.remove(node);
     if (monitor != null) {
-      monitor.threads().forEach(Thread::interrupt);
+      monitor.thread().interrupt();
+      monitor.connections().thread().interrupt();
     }
   }
 
