@@ -587,10 +587,7 @@ class ClusterDiagnoserTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = FailureKind.class,
-      names = {},
-      mode = Mode.EXCLUDE)
+  @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
   void neverDeadWhileReachableStandbyStreams(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
       observationScenario.at(ms).fails("eu", kind).answers("us", disconnectedStandby("0/1000"));
@@ -600,10 +597,7 @@ class ClusterDiagnoserTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = FailureKind.class,
-      names = {},
-      mode = Mode.EXCLUDE)
+  @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
   void neverDeadWhenNoStandbyResponds(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
       observationScenario
@@ -616,10 +610,7 @@ class ClusterDiagnoserTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = FailureKind.class,
-      names = {},
-      mode = Mode.EXCLUDE)
+  @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
   void neverDeadWithoutStandbyResponseSinceFailure(FailureKind kind) {
     observationScenario
         .at(100)
@@ -643,5 +634,14 @@ class ClusterDiagnoserTest {
 
   private static Diagnosis diagnosis(ObservationScenario observationScenario) {
     return ClusterDiagnoser.diagnose(observationScenario.seen(), observationScenario.nowNanos());
+  }
+
+  @Test
+  void primaryThatLacksDataIsDeadEvenIfAStandbyConnectsToIt() {
+    observationScenario
+        .at(1)
+        .fails("eu", FailureKind.DATA_MISSING)
+        .answers("us", standbyOf("eu", "0/1000"));
+    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 }
