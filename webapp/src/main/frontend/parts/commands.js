@@ -13,7 +13,7 @@ export function commands(events, now) {
 const result = ({ id, at, reason, payload }, now) =>
   h(
     "div",
-    { class: "said", "data-key": id },
+    { class: "command-result", "data-key": id },
     h("b", null, reason[0].toUpperCase() + reason.slice(1)),
     h("div", { class: "quiet" }, time(at, now, true), ` · ${payload.executable} · ${millis(payload.duration_ms)}`),
     payload.output && h("div", { class: "statement" }, h("code", null, payload.output)),
