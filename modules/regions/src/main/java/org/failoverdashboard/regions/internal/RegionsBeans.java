@@ -49,7 +49,7 @@ class RegionsBeans {
   @Singleton
   InventoryFile inventoryFile(SecretCipher cipher) {
     return new InventoryFile(
-        Path.of(System.getProperty("server.output.dir"), "inventory.enc"), cipher);
+        Path.of(System.getProperty("server.output.dir"), "inventory-copy"), cipher);
   }
 
   @Produces
