@@ -257,7 +257,7 @@ class RotateKeyCommandIT {
 
     KeyRotationResult done = SecretTools.reencrypt(control, NEW, OLD, true);
 
-    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 0, 1, 1);
+    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 0, 1, 1, 1);
     assertThat(done.left()).containsExactly(PAIR + " (token signing keys)");
     assertThat(openedUpstream(NEW)).isEqualTo("of the upstream");
     assertThat(read("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
@@ -285,7 +285,7 @@ class RotateKeyCommandIT {
     execute("select grant_daily_work('daily')");
     control.setUser("daily");
     try {
-      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1);
+      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1);
     } finally {
       control.setUser(server.settings().superuser());
       execute("drop owned by daily");
