@@ -54,6 +54,7 @@
     <jose4j.version>0.9.6</jose4j.version>
     <oidc.version>11.30</oidc.version>
     <unboundid.version>7.0.3</unboundid.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <keycloak.version>26.5.6</keycloak.version>
     <flyway.version>13.12.0</flyway.version>
     <jackson.version>2.22.1</jackson.version>
@@ -306,6 +307,11 @@
         <groupId>com.unboundid</groupId>
         <artifactId>unboundid-ldapsdk</artifactId>
         <version>${unboundid.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -147,6 +147,8 @@ prepare_tests() {
   need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
   [ -n "$1" ] || return 0
   need "The test of load balancing" haproxy /usr/sbin/haproxy
+  need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
+  need "The test of DNS updates" knot /usr/sbin/knotd
   [ "$1" = --long ] || return 0
   need "The test of alerts" prometheus-alertmanager prometheus-alertmanager
   need "The LDAP test" slapd /usr/sbin/slapd

@@ -15,6 +15,7 @@ import { clusterLook, PAUSED } from "../lib/words.js";
 import { startAlerts } from "../parts/alerts.js";
 import { Appointments, SetSwitchover } from "../parts/appointments.js";
 import { Charts } from "../parts/charts.js";
+import { clients } from "../parts/clients.js";
 import { feed } from "../parts/feed.js";
 import { Maintenance, Pause, TakeOver } from "../parts/hands-off.js";
 import { nodeTable, ordered, troubles } from "../parts/node-table.js";
@@ -44,6 +45,7 @@ const charts = new Charts(place("charts"), then ? ["rate"] : []);
 const ranges = new RangeCharts(place("ranges"), { own: () => (latest ? ordered(latest).map((node) => ({ cluster: name, node: node.name })) : []), live: place("charts"), now: clockNow, past: Boolean(then) });
 const appointments = then ? null : new Appointments(place("appointments"), name, soon);
 const past = then ? null : new Past(`cluster:${name}`, soon);
+const showClients = clients(name, place("client-paths"), place("connect"));
 const pace = new Pace();
 const assessment = new Assessment(() => ask(`/clusters/${encodeURIComponent(name)}/readiness`), soon);
 let renderedItem = null;
@@ -162,6 +164,7 @@ function declare(epoch) {
   ask(`/clusters/${encodeURIComponent(name)}`).then((answer) => {
     if (epoch !== declaredIn) return;
     declared = answer;
+    showClients(answer);
     soon();
   }, (refusal) => {
     if (epoch !== declaredIn) return;

@@ -63,6 +63,8 @@ class RotateKeyCommandIT {
       Map.of(
           "select password_encrypted from node",
           NODE,
+          "select client_secrets from cluster",
+          CLUSTER,
           "select patroni_password from cluster",
           CLUSTER,
           "select upstream from failover_step",
@@ -85,6 +87,7 @@ class RotateKeyCommandIT {
           "of the node",
           "of the pair",
           "of the patroni",
+          "of the poolers",
           "of the provider",
           "of the standby",
           "of the upstream");
@@ -123,6 +126,7 @@ class RotateKeyCommandIT {
             + CLUSTER
             + "', 'orders', '{}', ?)",
         old.encrypt(CLUSTER, "of the patroni"));
+    insert("update cluster set client_secrets = ?", old.encrypt(CLUSTER, "of the poolers"));
     insert(
         """
         insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user, db_name,
@@ -193,6 +197,7 @@ class RotateKeyCommandIT {
         .containsExactlyInAnyOrder(
             "node.password_encrypted",
             "cluster.patroni_password",
+            "cluster.client_secrets",
             "failover_step.upstream",
             "node_upstream.upstream",
             "signing_key.sealed_pair",
@@ -203,9 +208,9 @@ class RotateKeyCommandIT {
 
   @Test
   void reencryptsAllSecretsAndIsIdempotent() throws SQLException {
-    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1);
+    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1);
     assertThat(opened(NEW)).isEqualTo(ALL);
-    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0);
+    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0, 0);
     assertThatThrownBy(() -> opened(OLD)).isInstanceOf(MissingSecretException.class);
   }
 
@@ -257,7 +262,7 @@ class RotateKeyCommandIT {
 
     KeyRotationResult done = SecretTools.reencrypt(control, NEW, OLD, true);
 
-    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 0, 1, 1, 1);
+    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 1, 0, 1, 1, 1);
     assertThat(done.left()).containsExactly(PAIR + " (token signing keys)");
     assertThat(openedUpstream(NEW)).isEqualTo("of the upstream");
     assertThat(read("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
@@ -285,7 +290,7 @@ class RotateKeyCommandIT {
     execute("select grant_daily_work('daily')");
     control.setUser("daily");
     try {
-      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1);
+      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1);
     } finally {
       control.setUser(server.settings().superuser());
       execute("drop owned by daily");

@@ -147,6 +147,7 @@ public final class PermissionTable {
         "GET /clusters/{}/profile-comparison",
         "GET /clusters/{}/explain",
         "GET /clusters/{}/readiness",
+        "GET /clusters/{}/clients",
         "GET /clusters/{}/lose-nothing",
         "GET /clusters/{}/policy",
         "GET /clusters/{}/nodes",

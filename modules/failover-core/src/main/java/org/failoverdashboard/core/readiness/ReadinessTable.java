@@ -31,6 +31,7 @@ public final class ReadinessTable {
               PromotionChecks.ROWS,
               WriteChecks.ROWS,
               SwitchoverChecks.ROWS,
+              ClientChecks.ROWS,
               RejoinChecks.ROWS,
               ProtectionChecks.ROWS,
               RegionChecks.ROWS,
@@ -76,6 +77,7 @@ public final class ReadinessTable {
   private static boolean ofWatched(ReadinessCheck row) {
     return WHY_WATCHED.contains(row.id())
         || row.id().startsWith(OwnershipChecks.PATRONI)
+        || ClientChecks.ROWS.contains(row)
         || row.severity() == WORTH_KNOWING;
   }
 }

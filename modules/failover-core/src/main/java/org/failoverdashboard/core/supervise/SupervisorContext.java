@@ -29,6 +29,7 @@ public record SupervisorContext(
     Time time,
     StepTimeouts patience,
     PatroniClient patroni,
+    Poolers poolers,
     HookRunner hooks,
     ErrorListener errors) {
 
@@ -66,6 +67,7 @@ public record SupervisorContext(
         time,
         patience,
         PatroniClient.NONE,
+        Poolers.NONE,
         HookRunner.NONE,
         ErrorListener.NONE);
   }

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PatroniCluster;
@@ -91,6 +93,13 @@ final class Answers {
 
   Answers lacks(String... rights) {
     missing.addAll(List.of(rights));
+    return this;
+  }
+
+  Answers clientProblem(Cause cause) {
+    deploymentFacts =
+        deploymentFacts.withClientProblems(
+            List.of(new ClientProblem(cause, "pool:6432", "a detail")));
     return this;
   }
 

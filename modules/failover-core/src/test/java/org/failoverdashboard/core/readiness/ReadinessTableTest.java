@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.HookStatus;
@@ -105,6 +106,14 @@ class ReadinessTableTest {
             "region-loses-data",
             "synchronous-list-unmanaged beta",
             "synchronous-list-unmanaged gamma"),
+        new Case(it -> it.clientProblem(Cause.POOLER_UNAVAILABLE), "pooler-unavailable"),
+        new Case(it -> it.clientProblem(Cause.POOLER_NOT_SWITCHABLE), "pooler-not-switchable"),
+        new Case(it -> it.clientProblem(Cause.POOLER_PAUSED), "pooler-paused"),
+        new Case(it -> it.clientProblem(Cause.POOLER_MISROUTED), "pooler-misrouted"),
+        new Case(it -> it.clientProblem(Cause.POOLER_UNVERIFIED), "pooler-unverified"),
+        new Case(it -> it.clientProblem(Cause.POOLER_SESSION_MODE), "pooler-session-mode"),
+        new Case(it -> it.clientProblem(Cause.DNS_NOT_UPDATED), "dns-not-updated"),
+        new Case(it -> it.clientProblem(Cause.DNS_PORTS), "dns-ports"),
         new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"),
         new Case(
             _ ->

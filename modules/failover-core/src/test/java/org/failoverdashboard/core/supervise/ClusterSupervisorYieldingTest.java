@@ -82,6 +82,7 @@ class ClusterSupervisorYieldingTest {
                 room,
                 StepTimeouts.DEFAULT,
                 new UnconfiguredPatroni(),
+                Poolers.NONE,
                 HookRunner.NONE,
                 SupervisorContext.ErrorListener.NONE));
     supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));

@@ -170,6 +170,7 @@ public final class SupervisorFixture
         this,
         StepTimeouts.DEFAULT,
         PatroniClient.NONE,
+        Poolers.NONE,
         HookRunner.NONE,
         (action, error) -> errors.add(action + ": " + error.getMessage()));
   }

@@ -33,6 +33,7 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
@@ -43,6 +44,9 @@ import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
+import org.failoverdashboard.failover.internal.clients.ClientRouter;
+import org.failoverdashboard.failover.internal.clients.RouteStore;
+import org.failoverdashboard.failover.internal.clients.RoutingContext;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
@@ -182,6 +186,7 @@ public final class FailoverAssembly {
   private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
   private final FenceMonitor fenceMonitor;
+  private final ClientRouter clients;
   private final DrillSwitchback drillSwitchback;
   private final DefaultApprovalService approvals;
   private final DefaultRegionMoveService moves;
@@ -257,6 +262,19 @@ public final class FailoverAssembly {
             changed -> readinessListener.accept(changed),
             given.threads(),
             given.time());
+    this.clients =
+        new ClientRouter(
+            new RoutingContext(
+                given.inventory(),
+                given.watches(),
+                new RouteStore(given.database(), lease),
+                lease,
+                this::routesClients,
+                emitter,
+                given.time()),
+            given.threads(),
+            errors::failed);
+    readiness.includeClientProblems(clients::problems);
     this.walSenderBlocker = new WalSenderBlocker(given.connections(), given.threads());
     this.supervisorRegistry =
         new SupervisorRegistry(
@@ -353,6 +371,17 @@ public final class FailoverAssembly {
             given.control()::reportUnavailable);
   }
 
+  /**
+   * Poolers and names follow Patroni too, but are left alone if another manager owns the cluster.
+   */
+  private boolean routesClients(ClusterId cluster) {
+    return patroni.manages(cluster) || !readiness.cached(cluster).watchedOnly();
+  }
+
+  public ClientPaths clientPaths() {
+    return clients;
+  }
+
   private boolean isNeeded() {
     return snapshotFactory.isAlone()
         || given.watches().all().stream()
@@ -409,6 +438,7 @@ public final class FailoverAssembly {
         given.time(),
         StepTimeouts.DEFAULT,
         patroni,
+        clients,
         hooks,
         (action, error) -> errors.failed(action, nameOf(cluster), error));
   }
@@ -551,6 +581,7 @@ public final class FailoverAssembly {
   /** Clusters came, went, or changed. */
   public void inventoryChanged() {
     supervisorRegistry.reconcile();
+    clients.inventoryChanged();
   }
 
   /** Waits for running failovers, stops the supervisors and releases the leader lease. */
@@ -563,6 +594,7 @@ public final class FailoverAssembly {
       Thread.currentThread().interrupt();
     }
     supervisorRegistry.stopAll();
+    clients.stop();
     run("release the leader lease", lease::release);
   }
 

@@ -20,6 +20,7 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.OperationService;
@@ -99,6 +100,12 @@ class FailoverBeans {
   @Singleton
   PredictionService explanations(FailoverAssembly failover) {
     return failover.explanations();
+  }
+
+  @Produces
+  @Singleton
+  ClientPaths clientPaths(FailoverAssembly failover) {
+    return failover.clientPaths();
   }
 
   @Produces

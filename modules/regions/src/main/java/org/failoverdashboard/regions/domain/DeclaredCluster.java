@@ -23,7 +23,8 @@ public record DeclaredCluster(
     boolean paused,
     List<String> tags,
     @Nullable PatroniApi patroni,
-    List<DeclaredNode> nodes) {
+    List<DeclaredNode> nodes,
+    DeclaredRouting clients) {
   public DeclaredCluster {
     tags = List.copyOf(tags);
     nodes = List.copyOf(nodes);
@@ -38,11 +39,15 @@ public record DeclaredCluster(
   }
 
   public DeclaredCluster withNodes(List<DeclaredNode> others) {
-    return new DeclaredCluster(name, policy, paused, tags, patroni, others);
+    return new DeclaredCluster(name, policy, paused, tags, patroni, others, clients);
   }
 
   public DeclaredCluster withPatroni(@Nullable PatroniApi other) {
-    return new DeclaredCluster(name, policy, paused, tags, other, nodes);
+    return new DeclaredCluster(name, policy, paused, tags, other, nodes, clients);
+  }
+
+  public DeclaredCluster withClients(DeclaredRouting other) {
+    return new DeclaredCluster(name, policy, paused, tags, patroni, nodes, other);
   }
 
   /** Returns the Patroni secret to encrypt, or null if no password was submitted. */
@@ -66,6 +71,7 @@ public record DeclaredCluster(
         fields.put("patroni_password", "(a new password)");
       }
     }
+    fields.putAll(clients.fields());
     return fields;
   }
 
@@ -81,6 +87,8 @@ public record DeclaredCluster(
         otherPaused,
         tags,
         patroni == null ? null : patroni.displayAddress(),
-        named);
+        named,
+        clients.poolerForms(),
+        clients.dnsForm());
   }
 }

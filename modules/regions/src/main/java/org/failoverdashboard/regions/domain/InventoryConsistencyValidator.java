@@ -30,12 +30,26 @@ final class InventoryConsistencyValidator {
       regionOrderIsKnown(cluster);
       patroniHasItsPassword(cluster);
       patroniIsReached(cluster);
+      routingIsNotShared(cluster);
       for (DeclaredNode node : cluster.nodes()) {
         regionIsKnown(cluster, node);
         if (isNamed(cluster, node)) {
           addressIsFree(cluster, node, addresses);
           passwordIsThere(cluster, node);
         }
+      }
+    }
+  }
+
+  private void routingIsNotShared(DeclaredCluster cluster) {
+    String path = draft.paths().get(InventoryDraft.key(cluster));
+    if (path == null || cluster.clients().equals(DeclaredRouting.NONE)) {
+      return;
+    }
+    for (DeclaredCluster other : draft.after().clusters()) {
+      if (!other.name().equals(cluster.name())) {
+        RoutingValidator.rejectShared(
+            cluster, other, (field, reason) -> violationCollector.add(path + field, reason));
       }
     }
   }

@@ -87,7 +87,12 @@ final class InventoryDocumentValidator {
         Boolean.TRUE.equals(form.paused()),
         tags(form.tags(), fieldValidator),
         patroni(form.patroni(), fieldValidator),
-        nodes);
+        nodes,
+        RoutingValidator.read(
+            form.poolers(),
+            form.dns(),
+            stored.cluster(name).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
+            fieldValidator));
   }
 
   /** Sorts the tags, so that reordering them is not a change. */
@@ -152,7 +157,7 @@ final class InventoryDocumentValidator {
     }
   }
 
-  private static <F, D> List<D> each(
+  static <F, D> List<D> each(
       FieldValidator fieldValidator,
       String list,
       @Nullable List<@Nullable F> forms,

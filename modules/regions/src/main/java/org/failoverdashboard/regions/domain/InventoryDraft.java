@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.domain;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,23 @@ public record InventoryDraft(
     return InventoryDiff.between(before, after).stream()
         .filter(change -> change.action() != Action.UNCHANGED || isNamed(change))
         .toList();
+  }
+
+  /** Returns the new or changed poolers and DNS names, by the field prefix of their cluster. */
+  public Map<String, DeclaredRouting> changedRouting() {
+    Map<String, DeclaredRouting> changed = new LinkedHashMap<>();
+    for (DeclaredCluster cluster : after.clusters()) {
+      String path = paths.get(key(cluster));
+      if (path != null
+          && path.startsWith(root)
+          && before
+              .cluster(cluster.name())
+              .filter(it -> it.clients().equals(cluster.clients()))
+              .isEmpty()) {
+        changed.put(path.substring(root.length()), cluster.clients());
+      }
+    }
+    return changed;
   }
 
   /** Whether the edit has any effect. */

@@ -181,7 +181,9 @@ public final class InventoryEditPlanner {
             .map(DeclaredCluster::patroni)
             .map(PatroniApi::displayAddress)
             .orElse(null),
-        form.nodes());
+        form.nodes(),
+        form.poolers(),
+        form.dns());
   }
 
   /** Adds well-known cloud regions that the nodes use and that do not exist yet. */
@@ -254,7 +256,14 @@ public final class InventoryEditPlanner {
   private static ClusterForm named(ClusterForm form, String name) {
     same("name", form.name(), name);
     return new ClusterForm(
-        name, form.policy(), form.paused(), form.tags(), form.patroni(), form.nodes());
+        name,
+        form.policy(),
+        form.paused(),
+        form.tags(),
+        form.patroni(),
+        form.nodes(),
+        form.poolers(),
+        form.dns());
   }
 
   private static NodeForm named(NodeForm form, String name) {

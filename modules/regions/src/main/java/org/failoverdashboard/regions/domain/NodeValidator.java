@@ -61,11 +61,11 @@ final class NodeValidator {
     return port < 1 || port > LAST_PORT ? null : new HostPort(parts.group(1), port);
   }
 
-  private static String host(FieldValidator fieldValidator, String field, @Nullable String value) {
+  static String host(FieldValidator fieldValidator, String field, @Nullable String value) {
     return fieldValidator.matching(field, value, HOST, HOST_RULE).toLowerCase(Locale.ROOT);
   }
 
-  private static int port(
+  static int port(
       FieldValidator fieldValidator, String field, @Nullable Integer value, int otherwise) {
     return fieldValidator.within(field, value, 1, LAST_PORT, otherwise);
   }

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -30,7 +31,9 @@ import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
+import org.failoverdashboard.regions.internal.secrets.StoredRouting;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +79,14 @@ public class ClusterEntity {
 
   @Column(name = "patroni_password")
   private byte @Nullable [] patroniPassword;
+
+  /** A {@link DeclaredRouting} as JSON, or null. */
+  @JdbcTypeCode(SqlTypes.JSON)
+  @Column(name = "client_routing")
+  private @Nullable String clientRouting;
+
+  @Column(name = "client_secrets")
+  private byte @Nullable [] clientSecrets;
 
   @Column(updatable = false)
   private long term;
@@ -133,6 +144,21 @@ public class ClusterEntity {
       patroniPassword = null;
     }
     patroni = shown;
+  }
+
+  void takeRouting(DeclaredRouting next, SecretCipher cipher) {
+    StoredRouting stored = routing();
+    if (!next.equals(stored.declared())) {
+      clientSecrets = stored.encryptFor(next, cipher);
+      clientRouting = next.toJson();
+    }
+  }
+
+  StoredRouting routing() {
+    return new StoredRouting(
+        id,
+        DeclaredRouting.fromJson(clientRouting),
+        clientSecrets == null ? null : ByteBuffer.wrap(clientSecrets));
   }
 
   Optional<StoredPatroni> patroni() {

@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +98,11 @@ final class InventoryFile {
     SimpleModule types = new SimpleModule();
     // The stored form of a policy supplies defaults for fields that a later release adds.
     asText(types, Policy.class, ClusterEntity::toColumn, ClusterEntity::fromColumn);
+    asText(
+        types,
+        DeclaredRouting.class,
+        routing -> Objects.requireNonNullElse(routing.toJson(), "{}"),
+        DeclaredRouting::fromJson);
     asText(types, Instant.class, Instant::toString, Instant::parse);
     asText(types, NodeId.class, NodeId::toString, NodeId::of);
     asText(

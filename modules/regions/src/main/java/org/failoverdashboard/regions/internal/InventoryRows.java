@@ -66,7 +66,8 @@ final class InventoryRows {
         regions.stream().map(RegionEntity::toRegion).toList(),
         clusters.stream().map(ClusterEntity::toCluster).toList(),
         access(),
-        patroni());
+        patroni(),
+        clusters.stream().collect(toMap(row -> new ClusterId(row.id()), ClusterEntity::routing)));
   }
 
   VersionedInventory toKnown() {
@@ -124,6 +125,7 @@ final class InventoryRows {
   private void create(DeclaredCluster cluster) {
     ClusterEntity row = new ClusterEntity(idGenerator.next(), cluster);
     takePatroni(row, cluster);
+    row.takeRouting(cluster.clients(), secretCipher);
     for (DeclaredNode node : cluster.nodes()) {
       NodeEntity added = add(row, node);
       if (node.primary()) {
@@ -138,6 +140,7 @@ final class InventoryRows {
     entities.lock(row, LockModeType.OPTIMISTIC_FORCE_INCREMENT);
     row.take(after);
     takePatroni(row, after);
+    row.takeRouting(after.clients(), secretCipher);
     row.nodes().removeIf(node -> after.node(node.name()).isEmpty());
     for (DeclaredNode node : after.nodes()) {
       Optional<DeclaredNode> old = before.node(node.name());

@@ -14,9 +14,11 @@ import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredInventory;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
 import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
+import org.failoverdashboard.regions.internal.secrets.StoredRouting;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable snapshot of the inventory as read from the control database. */
@@ -24,7 +26,8 @@ record InventorySnapshot(
     List<Region> regions,
     List<Cluster> clusters,
     Map<NodeId, StoredNodeCredentials> access,
-    Map<ClusterId, StoredPatroni> patroni) {
+    Map<ClusterId, StoredPatroni> patroni,
+    Map<ClusterId, StoredRouting> clients) {
 
   static final InventorySnapshot EMPTY =
       new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of());
@@ -34,6 +37,20 @@ record InventorySnapshot(
     clusters = List.copyOf(clusters);
     access = Map.copyOf(access);
     patroni = Map.copyOf(patroni);
+    clients = Map.copyOf(clients);
+  }
+
+  InventorySnapshot(
+      List<Region> regions,
+      List<Cluster> clusters,
+      Map<NodeId, StoredNodeCredentials> access,
+      Map<ClusterId, StoredPatroni> patroni) {
+    this(regions, clusters, access, patroni, Map.of());
+  }
+
+  DeclaredRouting routing(ClusterId id) {
+    StoredRouting stored = clients.get(id);
+    return stored == null ? DeclaredRouting.NONE : stored.declared();
   }
 
   Optional<Cluster> cluster(ClusterId id) {
@@ -72,7 +89,8 @@ record InventorySnapshot(
         regions,
         clusters.stream().map(read -> given.getOrDefault(read.id(), read)).toList(),
         access,
-        patroni);
+        patroni,
+        clients);
   }
 
   /** A copy in which no cluster falls back to a term older than {@code known} has. */
@@ -83,7 +101,8 @@ record InventorySnapshot(
         regions,
         clusters.stream().map(read -> newest(read, older.get(read.id()))).toList(),
         access,
-        patroni);
+        patroni,
+        clients);
   }
 
   private static Cluster newest(Cluster read, @Nullable Cluster old) {
@@ -101,7 +120,8 @@ record InventorySnapshot(
             .map(known -> known.id().equals(id) ? later(known, term, primary) : known)
             .toList(),
         access,
-        patroni);
+        patroni,
+        clients);
   }
 
   private static Cluster later(Cluster known, long term, NodeId primary) {
@@ -125,7 +145,8 @@ record InventorySnapshot(
         stored == null ? null : stored.api(),
         cluster.nodes().stream()
             .map(node -> declared(node, node.id().equals(cluster.primary()), access))
-            .toList());
+            .toList(),
+        routing(cluster.id()));
   }
 
   private static DeclaredNode declared(

@@ -26,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
 import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.domain.InventoryEditPlanner;
 import org.failoverdashboard.regions.domain.PasswordSource;
@@ -188,6 +189,7 @@ public class InventoryStore implements MemoryInventory.Source {
   private InventoryDraft settled(InventoryDraft draft, InventoryRows rows) {
     return draft.mapClusters(cluster ->
         patroniSettled(cluster, rows)
+            .withClients(routingSettled(cluster, rows))
             .withNodes(
                 cluster.nodes().stream()
                     .map(node ->
@@ -196,6 +198,15 @@ public class InventoryStore implements MemoryInventory.Source {
                             ? node.withSecret(new PasswordSource.Stored())
                             : node)
                     .toList()));
+  }
+
+  private DeclaredRouting routingSettled(DeclaredCluster cluster, InventoryRows rows) {
+    DeclaredRouting sent = cluster.clients();
+    return sent.secrets().isEmpty()
+        ? sent
+        : rows.cluster(cluster.name())
+            .map(row -> row.routing().withoutKnownSecrets(sent, secretCipher))
+            .orElse(sent);
   }
 
   private DeclaredCluster patroniSettled(DeclaredCluster cluster, InventoryRows rows) {

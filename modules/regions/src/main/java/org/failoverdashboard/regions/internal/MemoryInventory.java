@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -17,6 +18,7 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
+import org.failoverdashboard.regions.internal.secrets.StoredRouting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +135,17 @@ final class MemoryInventory implements Inventory {
   /** Returns the inventory if it came from the control database. */
   Optional<InventorySnapshot> confirmed() {
     return origin == Origin.CONTROL_DATABASE ? Optional.of(snapshot) : Optional.empty();
+  }
+
+  @Override
+  public ClientRouting clientRouting(ClusterId cluster) {
+    return snapshot.routing(cluster).routing();
+  }
+
+  @Override
+  public String clientSecret(ClusterId cluster, String secretId) {
+    StoredRouting stored = snapshot.clients().get(cluster);
+    return stored == null ? "" : passwords.of(stored, secretId);
   }
 
   @Override

@@ -393,7 +393,14 @@ class InventoryEditPlannerTest {
     DeclaredCluster after = ordersAfter(new InventoryEdit.Pause("orders", true, "why"));
     assertThat(after)
         .isEqualTo(
-            new DeclaredCluster("orders", before.policy(), true, List.of(), null, before.nodes()));
+            new DeclaredCluster(
+                "orders",
+                before.policy(),
+                true,
+                List.of(),
+                null,
+                before.nodes(),
+                DeclaredRouting.NONE));
   }
 
   @Test

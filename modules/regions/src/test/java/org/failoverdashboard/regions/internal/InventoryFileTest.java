@@ -25,9 +25,11 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
 import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
+import org.failoverdashboard.regions.internal.secrets.StoredRouting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,7 +80,16 @@ class InventoryFileTest {
             cluster,
             new StoredPatroni(
                 new PatroniApi(true, 8008, "admin", null),
-                ByteBuffer.wrap(new byte[] {3}).asReadOnlyBuffer())));
+                ByteBuffer.wrap(new byte[] {3}).asReadOnlyBuffer())),
+        Map.of(
+            cluster,
+            new StoredRouting(
+                cluster.value(),
+                DeclaredRouting.fromJson(
+"""
+{"poolers": [{"host": "pool", "user": "u", "databases": ["app"], "password_stored": true}]}
+"""),
+                ByteBuffer.wrap(new byte[] {1}))));
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.failoverdashboard.bench;
 
 import java.util.List;
 import org.failoverdashboard.bench.failover.BaselineFailoverBench;
+import org.failoverdashboard.bench.failover.ClientsBench;
 import org.failoverdashboard.bench.failover.FailoverBench;
 import org.failoverdashboard.bench.failover.RegionBench;
 import org.failoverdashboard.bench.history.HistoryBench;
@@ -28,6 +29,7 @@ public final class Bench {
     List<String> options = arguments.stream().skip(1).toList();
     switch (name) {
       case "failover" -> FailoverBench.run(options, commandContext);
+      case "clients" -> ClientsBench.run(options, commandContext);
       case "floor" -> BaselineFailoverBench.run(options, commandContext);
       case "region" -> RegionBench.run(options, commandContext);
       case "three-regions" -> ThreeRegionsBench.run(options, commandContext);
@@ -41,7 +43,7 @@ public final class Bench {
           throw new LauncherException(
               "There is no benchmark '"
                   + name
-                  + "'; there are: failover, floor, region, start, live, access, history, alerts,"
+                  + "'; there are: failover, clients, floor, region, start, live, access, history, alerts,"
                   + " soak, three-regions.");
     }
   }

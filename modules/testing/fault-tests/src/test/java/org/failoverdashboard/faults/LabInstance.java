@@ -12,6 +12,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
@@ -193,6 +194,10 @@ final class LabInstance implements AutoCloseable {
     if (failoverTask != FailoverAssembly.FailoverTask.LEAD || !standsAside) {
       failover.perform(failoverTask);
     }
+  }
+
+  ClientPaths clientPaths() {
+    return failover.clientPaths();
   }
 
   private void observed(ClusterObserved observed) {

@@ -18,6 +18,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.fixtures.FixedInventory;
+import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -27,6 +28,8 @@ import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
+import org.failoverdashboard.regions.domain.PasswordSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,7 @@ final class StoredInventory extends FixedInventory {
   private final ControlDatabase control;
   private final Runnable changed;
   private final Map<ClusterId, PatroniApi> patroni = new ConcurrentHashMap<>();
+  private final Map<ClusterId, DeclaredRouting> routing = new ConcurrentHashMap<>();
   private volatile List<Cluster> clusters = List.of();
 
   StoredInventory(
@@ -69,6 +73,20 @@ final class StoredInventory extends FixedInventory {
   @Override
   public Optional<PatroniApi> patroni(ClusterId id) {
     return Optional.ofNullable(patroni.get(id));
+  }
+
+  @Override
+  public ClientRouting clientRouting(ClusterId id) {
+    return routing.getOrDefault(id, DeclaredRouting.NONE).routing();
+  }
+
+  /** Tests store pooler passwords unencrypted, and all use the same TSIG key. */
+  @Override
+  public String clientSecret(ClusterId id, String secretId) {
+    return routing.getOrDefault(id, DeclaredRouting.NONE).secrets().get(secretId)
+            instanceof PasswordSource.Plain(String password)
+        ? password
+        : Knot.SECRET;
   }
 
   @Override
@@ -128,12 +146,15 @@ final class StoredInventory extends FixedInventory {
     try (Connection connection = database.getConnection();
         PreparedStatement statement =
             connection.prepareStatement(
-                "select id, name, policy, term, primary_node, paused, version, patroni from"
+                "select id, name, policy, term, primary_node, paused, version, patroni, client_routing from"
                     + " cluster");
         ResultSet row = statement.executeQuery()) {
       List<Cluster> read = new ArrayList<>();
       while (row.next()) {
         UUID primary = row.getObject(5, UUID.class);
+        routing.put(
+            new ClusterId(row.getObject(1, UUID.class)),
+            DeclaredRouting.fromJson(row.getString("client_routing")));
         String api = row.getString(8);
         if (api != null) {
           patroni.put(

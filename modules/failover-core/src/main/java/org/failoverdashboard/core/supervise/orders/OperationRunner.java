@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise.orders;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -12,6 +13,7 @@ import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
@@ -89,6 +91,22 @@ public final class OperationRunner {
       return; // The next attempt refuses the operation with the reason.
     }
     try {
+      if (supervisorContext.poolers().pause(seen.observations().cluster(), decision.subject())) {
+        // Draining can take seconds, in which the cluster may have changed.
+        snapshot = snapshotFactory.snapshot(state.observed().orElse(seen));
+        decision =
+            SwitchoverRules.decide(snapshot, decision.subject(), readiness).outcome()
+                    == DecisionOutcome.SWITCH_OVER
+                ? decision
+                : refusal(
+                    decision, "the cluster changed while its poolers were draining; try again");
+        preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(preFailoverTopology);
+        if (decision.outcome() == DecisionOutcome.REFUSE) {
+          refuse(ordered, decision, token);
+          return;
+        }
+      }
+
       UUID incident = supervisorContext.emitter().newId();
       FailoverClaim claim =
           supervisorContext
@@ -100,6 +118,25 @@ public final class OperationRunner {
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);
       // The operation stays pending, and is retried until it expires.
+    } catch (NodeOperationException notPaused) {
+      supervisorContext.poolers().resume(ordered.cluster());
+      refuse(ordered, refusal(decision, notPaused.reason()), token);
+    } finally {
+      supervisorContext.poolers().resume(ordered.cluster());
     }
+  }
+
+  /** Turns an accepted switchover into a refusal because of its poolers. */
+  static Decision refusal(Decision accepted, String reason) {
+    return new Decision(
+        "pooler-not-paused",
+        DecisionOutcome.REFUSE,
+        reason,
+        accepted.subject(),
+        accepted.candidates(),
+        accepted.loss(),
+        List.of(),
+        List.of(),
+        accepted.votes());
   }
 }

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.domain.PatroniRules;
 import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.supervise.PrimaryReconciler;
@@ -129,6 +130,9 @@ public final class PatroniOperationRunner {
       return;
     }
     try {
+      if (decision.outcome() == DecisionOutcome.SWITCH_OVER) {
+        supervisorContext.poolers().pause(cluster, decision.subject());
+      }
       Begun begun = begin(ordered, decision, snapshot, token);
       OpenIncident open = begun.open();
       // Lets a later leader instance close the incident.
@@ -149,6 +153,10 @@ public final class PatroniOperationRunner {
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("hand an operation to Patroni", error);
       // The operation stays pending, and is retried until it expires.
+    } catch (NodeOperationException notPaused) {
+      operationRunner.refuse(ordered, OperationRunner.refusal(decision, notPaused.reason()), token);
+    } finally {
+      supervisorContext.poolers().resume(cluster.id());
     }
   }
 

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
+import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -84,6 +85,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
             time,
             StepTimeouts.DEFAULT,
             this,
+            Poolers.NONE,
             HookRunner.NONE,
             SupervisorContext.ErrorListener.NONE);
     return room.supervisor(supervisorContext);

@@ -19,6 +19,7 @@ import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
+import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
@@ -154,6 +155,7 @@ abstract class TwoClusters implements PatroniClient {
             time,
             StepTimeouts.DEFAULT,
             this,
+            Poolers.NONE,
             HookRunner.NONE,
             SupervisorContext.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);

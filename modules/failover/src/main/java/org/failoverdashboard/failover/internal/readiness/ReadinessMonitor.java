@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PatroniCluster;
@@ -86,6 +87,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       Readiness readiness,
       List<Finding> told) {}
 
+  private volatile Function<ClusterId, List<ClientProblem>> clientProblems = _ -> List.of();
+
+  /** The client problems that the last check of each cluster included. */
+  private final Map<ClusterId, List<ClientProblem>> checkedProblems = new ConcurrentHashMap<>();
+
   private final ServerInspector inspector;
   private final MonitoringService watches;
   private final Function<ClusterObserved, DecisionSnapshot> situation;
@@ -141,6 +147,14 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     this.time = time;
   }
 
+  /**
+   * Sets the source of pooler and DNS problems. It must not block, because a check can precede a
+   * failover.
+   */
+  public void includeClientProblems(Function<ClusterId, List<ClientProblem>> source) {
+    clientProblems = source;
+  }
+
   @Override
   public Optional<Readiness> latest(ClusterId cluster) {
     return Optional.ofNullable(known.get(cluster)).map(Known::readiness);
@@ -160,6 +174,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   public void checkDueClusters() {
     List<ClusterObserved> all = watches.all();
     known.keySet().retainAll(all.stream().map(ReadinessMonitor::id).toList());
+    checkedProblems.keySet().retainAll(known.keySet());
     Map<Boolean, List<ClusterObserved>> alone =
         all.stream().collect(Collectors.partitioningBy(ReadinessMonitor::isAlone));
     Map<ClusterId, ClusterObserved> due = new LinkedHashMap<>();
@@ -183,6 +198,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private boolean isOutdated(ClusterObserved seen) {
     Known before = known.get(id(seen));
     return before == null
+        || !clientProblems.apply(id(seen)).equals(checkedProblems.getOrDefault(id(seen), List.of()))
         || !before.cluster().equals(seen.observations().cluster())
         || !ServerInspector.unavailableNodes(seen).containsAll(before.away())
         || (isHealthy(seen) && !before.whole());
@@ -346,7 +362,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     OwnershipResolver found = ownership(cluster, inspecting, entitling);
     OwnershipResolver acts =
         holds.test(seen, found) ? found : ownership(cluster, inspecting, entitling);
-    Readiness now = ReadinessTable.of(situation.apply(seen), deploymentFacts, acts, time.now());
+    List<ClientProblem> problems = clientProblems.apply(cluster.id());
+    checkedProblems.put(cluster.id(), problems);
+    Readiness now =
+        ReadinessTable.of(
+            situation.apply(seen), deploymentFacts.withClientProblems(problems), acts, time.now());
     Optional<Readiness> last = latest(cluster.id());
     known.compute(cluster.id(), (id, before) -> after(seen, acts, before, now));
     if (!last.map(Readiness::findings).equals(Optional.of(now.findings()))) {

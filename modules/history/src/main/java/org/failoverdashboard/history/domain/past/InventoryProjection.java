@@ -26,7 +26,7 @@ public final class InventoryProjection {
 
   /** Event fields that are not part of the state. */
   private static final Set<String> NO_STATE =
-      Set.of("password", "password_stored", "patroni_password", "role");
+      Set.of("password", "password_stored", "patroni_password", "client_secrets", "role");
 
   private static final Set<String> CREATIONS =
       Set.of("inventory.region_created", "inventory.cluster_created");

@@ -39,6 +39,7 @@ public final class InventoryReplay {
                   'paused_said', case when paused_kind is not null then jsonb_build_object(
                     'kind', paused_kind, 'name', paused_by, 'reason', paused_reason,
                     'since', to_char(paused_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')) end))
+             || coalesce(client_routing, '{}')
              || jsonb_build_object('nodes', (
                   select coalesce(jsonb_object_agg(node.name, jsonb_strip_nulls(jsonb_build_object(
                     'region', region_code, 'host', host, 'port', port,

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param tags unordered labels for filtering; none by default
  * @param patroni the Patroni REST API address in {@link PatroniApi} format. Omitted keeps the
  *     current value and empty removes it. Responses omit the password
+ * @param poolers the PgBouncer processes. Omitted keeps them and an empty list removes them
+ * @param dns the DNS names. Omitted keeps them and an empty object removes them
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record ClusterForm(
@@ -23,7 +25,20 @@ public record ClusterForm(
     @Nullable Boolean paused,
     @Nullable List<String> tags,
     @Nullable String patroni,
-    @Nullable List<NodeForm> nodes) {
+    @Nullable List<NodeForm> nodes,
+    @Nullable List<PoolerForm> poolers,
+    @Nullable DnsForm dns) {
+
+  /** Creates a form that leaves the poolers and DNS names unchanged. */
+  public ClusterForm(
+      @Nullable String name,
+      @Nullable PolicyForm policy,
+      @Nullable Boolean paused,
+      @Nullable List<String> tags,
+      @Nullable String patroni,
+      @Nullable List<NodeForm> nodes) {
+    this(name, policy, paused, tags, patroni, nodes, null, null);
+  }
 
   /** Creates a form that leaves the Patroni address unchanged. */
   public ClusterForm(

@@ -51,6 +51,20 @@ public interface Inventory {
     return false;
   }
 
+  /** Returns the cluster's poolers and DNS names. */
+  default ClientRouting clientRouting(ClusterId cluster) {
+    return ClientRouting.NONE;
+  }
+
+  /**
+   * Returns a pooler's password or a TSIG key; empty if none is declared.
+   *
+   * @throws MissingSecretException if it cannot be resolved
+   */
+  default String clientSecret(ClusterId cluster, String secretId) {
+    return "";
+  }
+
   /** Returns the TLS settings for all node connections. */
   default ServerTls tls() {
     return ServerTls.WHERE_OFFERED;

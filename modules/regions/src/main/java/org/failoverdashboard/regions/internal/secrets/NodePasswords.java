@@ -15,6 +15,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.domain.PasswordReference;
+import org.failoverdashboard.regions.domain.PasswordSource;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves node and Patroni passwords from ciphertext, environment variables or files. */
@@ -60,6 +61,19 @@ public final class NodePasswords {
     return secret == null
         ? patroni.api()
         : patroni.api().withSecret(secretCipher.decrypt(cluster.value(), secret));
+  }
+
+  /**
+   * Returns a pooler's password or a TSIG key; empty if none is declared.
+   *
+   * @throws MissingSecretException if it cannot be resolved
+   */
+  public String of(StoredRouting routing, String secretId) {
+    PasswordSource source = routing.declared().secrets().get(secretId);
+    if (source instanceof PasswordSource.Reference(String text)) {
+      return resolve(text);
+    }
+    return source == null ? "" : routing.decrypt(secretId, secretCipher);
   }
 
   /** Whether the stored password equals this one; false if it cannot be decrypted. */

@@ -56,6 +56,7 @@ public final class SecretKeyRotation {
           new EncryptedColumn(
               "node passwords", "node", "id", "password_encrypted", NODE.formatted("node.id")),
           new EncryptedColumn("Patroni passwords", "cluster", "id", "patroni_password", "name"),
+          new EncryptedColumn("pooler and DNS secrets", "cluster", "id", "client_secrets", "name"),
           new EncryptedColumn(
               "connection strings of detached standbys",
               "failover_step",

@@ -48,6 +48,24 @@ public class NodeConnectionValidator {
    */
   public void refuseForbidden(InventoryDraft draft) {
     ofEach(draft, this::forbidden);
+    List<Violation> violations = new ArrayList<>();
+    draft
+        .changedRouting()
+        .forEach((path, clients) -> {
+          clients
+              .hosts()
+              .forEach((field, host) ->
+                  addresses
+                      .refusal(host)
+                      .ifPresent(reason -> violations.add(new Violation(path + field, reason))));
+          clients
+              .references()
+              .forEach((field, text) ->
+                  passwords
+                      .refusal(text)
+                      .ifPresent(reason -> violations.add(new Violation(path + field, reason))));
+        });
+    InvalidInputException.throwIfAny(violations);
   }
 
   /**

@@ -1,0 +1,84 @@
+package org.failoverdashboard.core.readiness;
+
+import java.util.List;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.core.api.Finding.Severity;
+
+/** Checks that each pooler and DNS name leads to the primary and can be switched. */
+final class ClientChecks {
+  static final List<ReadinessCheck> ROWS =
+      List.of(
+          check(
+              "pooler-misrouted",
+              Severity.HOLDS_WRITES_UP,
+              Cause.POOLER_MISROUTED,
+              "a pooler does not lead to the primary",
+              "Pooler {name} does not lead to the primary: {value}.",
+              "Check its config_file for the current primary, or the health checks of the proxy behind it."),
+          check(
+              "pooler-paused",
+              Severity.HOLDS_WRITES_UP,
+              Cause.POOLER_PAUSED,
+              "a pooler stays paused",
+              "Pooler {name} is holding back its clients: {value}.",
+              "If it was paused manually, run RESUME on its console."),
+          check(
+              "pooler-unavailable",
+              Severity.FORBIDS_SWITCHOVER,
+              Cause.POOLER_UNAVAILABLE,
+              "a pooler's console is unavailable",
+              "Pooler {name} is unavailable, so it cannot be paused or switched.",
+              "Start it, correct its user and password, or remove it from the cluster. Error: {value}."),
+          check(
+              "pooler-not-switchable",
+              Severity.FORBIDS_SWITCHOVER,
+              Cause.POOLER_NOT_SWITCHABLE,
+              "a pooler lacks a declared database, admin access or a way to change its route",
+              "Pooler {name} cannot be switched: {value}.",
+              "Correct its configuration or its entry in the inventory."),
+          check(
+              "pooler-unverified",
+              Severity.WORTH_KNOWING,
+              Cause.POOLER_UNVERIFIED,
+              "the route through the proxy behind a pooler cannot be tested",
+              "The route of pooler {name} cannot be confirmed, so a switchover resumes it after a fixed 5 s: {value}.",
+              "Let the pooler's user log in to PostgreSQL through the proxy, with the same password. It needs no privileges."),
+          check(
+              "pooler-session-mode",
+              Severity.WORTH_KNOWING,
+              Cause.POOLER_SESSION_MODE,
+              "a pooler uses session pooling",
+              "Pooler {name} drains only when its clients disconnect, so a switchover may be refused: {value}.",
+              "Set pool_mode = transaction if the applications allow it."),
+          check(
+              "dns-not-updated",
+              Severity.HOLDS_WRITES_UP,
+              Cause.DNS_NOT_UPDATED,
+              "a DNS name is outdated, or its server rejects a test update",
+              "The name {name} does not follow the primary: {value}.",
+              "Check the name server, the TSIG key and the zone's update policy."),
+          check(
+              "dns-ports",
+              Severity.WORTH_KNOWING,
+              Cause.DNS_PORTS,
+              "a cluster with a DNS name has nodes on different ports",
+              "Clients of {name} may use the wrong port after a failover: {value}.",
+              "Use the same port on all nodes."));
+
+  private ClientChecks() {}
+
+  private static ReadinessCheck check(
+      String id, Severity severity, Cause cause, String when, String consequence, String remedy) {
+    return new ReadinessCheck(
+        id,
+        severity,
+        when,
+        facts ->
+            facts.equipment().clientProblems().stream()
+                .filter(problem -> problem.cause() == cause)
+                .map(problem -> ReadinessCheck.Hit.everywhere(problem.subject(), problem.detail())),
+        consequence,
+        remedy,
+        null);
+  }
+}

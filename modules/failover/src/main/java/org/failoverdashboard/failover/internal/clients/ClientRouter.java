@@ -1,0 +1,315 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.supervise.Poolers;
+import org.failoverdashboard.failover.api.ClientPaths;
+import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
+import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
+import org.failoverdashboard.regions.api.inventory.ClientRouting;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a controller for each declared pooler and DNS name, on its own thread, so that an
+ * unresponsive one delays no other.
+ */
+public final class ClientRouter implements Poolers, ClientPaths {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  /** These are normal during a switchover, and until every instance has learned of it. */
+  private static final Set<Cause> TRANSIENT =
+      EnumSet.of(
+          Cause.POOLER_PAUSED,
+          Cause.POOLER_MISROUTED,
+          Cause.POOLER_UNVERIFIED,
+          Cause.DNS_NOT_UPDATED);
+
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** Receives errors that are retried. */
+  @FunctionalInterface
+  public interface ErrorLog {
+    void failed(String action, @Nullable String cluster, Exception error);
+  }
+
+  @FunctionalInterface
+  private interface Task {
+    void run() throws SQLException, IOException, InterruptedException;
+  }
+
+  private record Step(PoolerController pooler, Task task) {}
+
+  /** The controllers of one cluster. */
+  private static final class Routes {
+    final Map<HostPort, PoolerController> poolers = new ConcurrentHashMap<>();
+    final AtomicReference<@Nullable DnsController> dns = new AtomicReference<>();
+    final Set<Semaphore> signals = ConcurrentHashMap.newKeySet();
+    final Map<Cause, Long> graceEndNanos = new ConcurrentHashMap<>();
+    volatile @Nullable Cluster last;
+
+    void wake() {
+      signals.forEach(Semaphore::release);
+    }
+  }
+
+  private final RoutingContext context;
+  private final ThreadFactory threads;
+  private final ErrorLog errors;
+  private final Map<ClusterId, Routes> clusters = new ConcurrentHashMap<>();
+  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+  private volatile boolean stopping;
+
+  public ClientRouter(RoutingContext context, ThreadFactory threads, ErrorLog errors) {
+    this.context = context;
+    this.threads = threads;
+    this.errors = errors;
+  }
+
+  /** Starts missing controllers, and wakes those of changed clusters. Performs no I/O. */
+  public synchronized void inventoryChanged() {
+    clusters.values().removeIf(routes -> routes.signals.isEmpty());
+    for (Cluster cluster : context.inventory().clusters()) {
+      ClientRouting routing = declared(cluster.id());
+      if (!routing.equals(ClientRouting.NONE)) {
+        Routes routes = clusters.computeIfAbsent(cluster.id(), _ -> new Routes());
+        routing.poolers().forEach(pooler -> startPooler(cluster, routes, pooler));
+        if (routing.dns() != null) {
+          startDns(cluster, routes, routing.dns());
+        }
+        if (!cluster.equals(routes.last)) {
+          routes.last = cluster;
+          routes.wake();
+        }
+      }
+    }
+  }
+
+  private ClientRouting declared(ClusterId cluster) {
+    return stopping ? ClientRouting.NONE : context.inventory().clientRouting(cluster);
+  }
+
+  /** An edited pooler keeps its controller until that has resumed it. */
+  private void startPooler(Cluster cluster, Routes routes, Pooler pooler) {
+    if (routes.poolers.containsKey(pooler.address())) {
+      return;
+    }
+    PoolerController controller = new PoolerController(cluster.id(), pooler, context);
+    routes.poolers.put(pooler.address(), controller);
+    start(
+        cluster,
+        routes,
+        "route a pooler",
+        () -> declared(cluster.id()).poolers().contains(pooler) || controller.isPausing(),
+        controller::reconcile,
+        () -> {
+          routes.poolers.remove(pooler.address());
+          controller.close();
+        });
+  }
+
+  private void startDns(Cluster cluster, Routes routes, Dns dns) {
+    if (routes.dns.get() != null) {
+      return;
+    }
+    DnsController controller = new DnsController(cluster.id(), dns, context);
+    routes.dns.set(controller);
+    start(
+        cluster,
+        routes,
+        "update DNS",
+        () -> dns.equals(declared(cluster.id()).dns()),
+        controller::reconcile,
+        () -> routes.dns.set(null));
+  }
+
+  private void start(
+      Cluster cluster,
+      Routes routes,
+      String action,
+      BooleanSupplier needed,
+      Task task,
+      Task cleanup) {
+    Semaphore signal = new Semaphore(0);
+    Thread thread =
+        threads.newThread(() -> {
+          while (!Thread.currentThread().isInterrupted() && needed.getAsBoolean()) {
+            signal.drainPermits();
+            attempt(task).ifPresent(error -> errors.failed(action, cluster.name(), error));
+            if (needed.getAsBoolean()) {
+              attempt(() -> signal.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+            }
+          }
+          attempt(cleanup).ifPresent(error -> errors.failed(action, cluster.name(), error));
+          routes.signals.remove(signal);
+          running.remove(Thread.currentThread());
+          if (!Thread.currentThread().isInterrupted()) {
+            inventoryChanged();
+          }
+        });
+    routes.signals.add(signal);
+    running.add(thread);
+    thread.setName("clients-" + cluster.name());
+    thread.start();
+  }
+
+  private static Optional<Exception> attempt(Task task) {
+    try {
+      task.run();
+    } catch (SQLException | IOException | RuntimeException error) {
+      return Optional.of(error);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean pause(Cluster cluster, @Nullable NodeId target)
+      throws NodeOperationException, InterruptedException {
+    List<Pooler> declared = declared(cluster.id()).poolers();
+    Node primary = Optional.ofNullable(cluster.primary()).flatMap(cluster::node).orElse(null);
+    if (declared.isEmpty() || primary == null) {
+      return false;
+    }
+    List<PoolerController> poolers =
+        controllers(cluster.id()).filter(it -> declared.contains(it.pooler())).toList();
+    if (poolers.size() < declared.size()) {
+      throw new NodeOperationException(
+          false, "a change to the poolers is still being applied; try again");
+    }
+    inParallel(poolers.stream().map(it -> new Step(it, () -> it.prepare(primary))));
+    inParallel(
+        poolers.stream()
+            .flatMap(it ->
+                it.pooler().databases().stream()
+                    .map(database -> new Step(it, () -> it.drain(database)))));
+    Node next = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
+    if (next != null) {
+      inParallel(poolers.stream().map(it -> new Step(it, () -> it.testFile(next))));
+    }
+    return true;
+  }
+
+  /**
+   * Waits for all steps even if interrupted, so that no PAUSE can follow the RESUME. Each has a
+   * timeout.
+   */
+  private void inParallel(Stream<Step> steps) throws NodeOperationException {
+    Executor executor = task -> threads.newThread(task).start();
+    List<CompletableFuture<Optional<String>>> results =
+        steps
+            .map(step ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        attempt(step.task())
+                            .map(error ->
+                                "pooler %s cannot be switched: %s"
+                                    .formatted(
+                                        step.pooler().pooler().address(),
+                                        RoutingContext.describe(error))),
+                    executor))
+            .toList();
+    List<String> failures =
+        results.stream().flatMap(result -> result.join().stream()).distinct().toList();
+    if (!failures.isEmpty()) {
+      throw new NodeOperationException(false, String.join("; ", failures));
+    }
+  }
+
+  @Override
+  public void resume(ClusterId cluster) {
+    controllers(cluster).forEach(PoolerController::release);
+    routes(cluster).ifPresent(Routes::wake);
+  }
+
+  @Override
+  public List<PoolerStatus> poolers(ClusterId cluster) {
+    return controllers(cluster)
+        .map(PoolerController::status)
+        .sorted(Comparator.comparing(PoolerStatus::address))
+        .toList();
+  }
+
+  @Override
+  public List<DnsStatus> names(ClusterId cluster) {
+    return routes(cluster)
+        .map(routes -> routes.dns.get())
+        .map(DnsController::status)
+        .orElse(List.of());
+  }
+
+  /**
+   * Returns the problems for the readiness checks, which call this twice a second. Performs no I/O.
+   */
+  public List<ClientProblem> problems(ClusterId cluster) {
+    Routes routes = clusters.get(cluster);
+    if (routes == null) {
+      return List.of();
+    }
+    List<ClientProblem> all =
+        Stream.concat(
+                poolers(cluster).stream().flatMap(it -> it.problems().stream()),
+                names(cluster).stream().flatMap(it -> it.problems().stream()))
+            .distinct()
+            .toList();
+    routes.graceEndNanos.keySet().retainAll(all.stream().map(ClientProblem::cause).toList());
+    return all.stream()
+        .filter(it ->
+            !TRANSIENT.contains(it.cause())
+                || context.passed(
+                    routes.graceEndNanos.computeIfAbsent(it.cause(), _ -> context.after(GRACE))))
+        .toList();
+  }
+
+  private Optional<Routes> routes(ClusterId cluster) {
+    return Optional.ofNullable(clusters.get(cluster));
+  }
+
+  private Stream<PoolerController> controllers(ClusterId cluster) {
+    return routes(cluster).stream().flatMap(routes -> routes.poolers.values().stream());
+  }
+
+  /** Resumes paused poolers and stops the controllers. */
+  public void stop() {
+    stopping = true;
+    clusters.keySet().forEach(this::resume);
+    awaitThreads();
+    clusters.keySet().stream().flatMap(this::controllers).forEach(PoolerController::hurry);
+    awaitThreads();
+    running.forEach(Thread::interrupt);
+  }
+
+  private void awaitThreads() {
+    long deadline = context.after(STOP_TIMEOUT);
+    for (Thread thread : List.copyOf(running)) {
+      attempt(() -> thread.join(Duration.ofNanos(deadline - context.time().nanoTime())));
+    }
+  }
+}

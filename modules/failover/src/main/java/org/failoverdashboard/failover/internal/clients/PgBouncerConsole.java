@@ -1,0 +1,219 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.postgresql.Driver;
+
+/** A connection to the admin console of PgBouncer. Not thread-safe. */
+final class PgBouncerConsole implements AutoCloseable {
+  /** Limits every command. For PAUSE, it is the time that open transactions have to end. */
+  static final int TIMEOUT_SECONDS = 3;
+
+  private static final int MAX_BLOCKERS = 5;
+
+  /**
+   * A row of SHOW DATABASES.
+   *
+   * @param target the database on the server
+   * @param poolMode empty for the global setting
+   * @param connections its open server connections
+   */
+  record Database(
+      String name,
+      String host,
+      int port,
+      String target,
+      String poolMode,
+      int connections,
+      boolean paused) {
+    boolean pointsAt(Node node) {
+      return Stream.of(node.address(), node.replicationAddress())
+          .anyMatch(it -> it.host().equalsIgnoreCase(host) && it.port() == port);
+    }
+  }
+
+  record Clients(int active, int waiting) {}
+
+  private final Pooler pooler;
+  private final Connection connection;
+
+  PgBouncerConsole(Pooler pooler, String password, ServerTls tls) throws SQLException {
+    this.pooler = pooler;
+    // The driver takes PgBouncer for PostgreSQL 1.x and sends a SET that the console rejects. This
+    // property suppresses the SET, and is not sent itself without assumeMinServerVersion.
+    this.connection =
+        connect(
+            pooler.address(),
+            new Credentials(pooler.user(), password, "pgbouncer"),
+            tls,
+            Map.of("replication", "database"));
+  }
+
+  static Connection connect(
+      HostPort address, Credentials login, ServerTls tls, Map<String, String> extra)
+      throws SQLException {
+    Properties properties = new Properties();
+    properties.putAll(tls.properties());
+    properties.putAll(extra);
+    properties.setProperty("user", login.user());
+    properties.setProperty("password", login.password());
+    properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("ApplicationName", "failover-dashboard");
+    properties.setProperty("connectTimeout", String.valueOf(TIMEOUT_SECONDS));
+    properties.setProperty("socketTimeout", String.valueOf(TIMEOUT_SECONDS));
+    return Objects.requireNonNull(
+        new Driver()
+            .connect(
+                "jdbc:postgresql://"
+                    + address
+                    + "/"
+                    + URLEncoder.encode(login.database(), StandardCharsets.UTF_8),
+                properties));
+  }
+
+  /** Returns the declared databases that exist. */
+  List<Database> databases() throws SQLException {
+    return show(
+        "DATABASES",
+        "name",
+        row ->
+            new Database(
+                text(row, "name"),
+                text(row, "host"),
+                row.getInt("port"),
+                text(row, "database"),
+                text(row, "pool_mode"),
+                row.getInt("current_connections"),
+                row.getInt("paused") != 0));
+  }
+
+  Clients clients() throws SQLException {
+    List<Clients> pools =
+        show(
+            "POOLS",
+            "database",
+            row -> new Clients(row.getInt("cl_active"), row.getInt("cl_waiting")));
+    return new Clients(
+        pools.stream().mapToInt(Clients::active).sum(),
+        pools.stream().mapToInt(Clients::waiting).sum());
+  }
+
+  Map<String, String> settings() throws SQLException {
+    Map<String, String> settings = new HashMap<>();
+    Sql.each(connection, "SHOW CONFIG", row -> settings.put(text(row, "key"), text(row, "value")));
+    return settings;
+  }
+
+  /** Describes the first sessions that still hold a server connection. */
+  List<String> blockers() throws SQLException {
+    Map<String, String> clients = new HashMap<>();
+    Sql.each(
+        connection,
+        "SHOW CLIENTS",
+        row -> clients.put(text(row, "ptr"), text(row, "addr") + ":" + text(row, "port")));
+    return show(
+            "SERVERS",
+            "database",
+            row ->
+                "backend PID %s (user %s, database %s, client %s)"
+                    .formatted(
+                        text(row, "remote_pid"),
+                        text(row, "user"),
+                        text(row, "database"),
+                        clients.getOrDefault(text(row, "link"), "unknown")))
+        .stream()
+        .limit(MAX_BLOCKERS)
+        .toList();
+  }
+
+  /** Runs PAUSE, RESUME, KILL or RECONNECT. The inventory allows no quotes in database names. */
+  void run(String command, String database) throws SQLException {
+    Sql.execute(connection, command + " \"" + database + "\"");
+  }
+
+  /**
+   * Loads the configuration file for the node, unless the pooler uses a proxy or already points at
+   * the node.
+   */
+  void pointAt(Node node) throws SQLException {
+    if (pooler.configFile() == null || pointsAt(node)) {
+      return;
+    }
+    String previous = settings().getOrDefault("conffile", "");
+    String file = pooler.configFile().replace(Pooler.NODE, node.name());
+    try {
+      load(file);
+      // RELOAD reports no errors before PgBouncer 1.25.
+      if (!pointsAt(node)) {
+        throw new SQLException(
+            "%s is missing or invalid, or does not point every declared database at %s"
+                .formatted(file, node.address()));
+      }
+    } catch (SQLException failure) {
+      load(previous);
+      throw failure;
+    }
+  }
+
+  /** Loads the node's configuration file, if files are used, and then the previous one again. */
+  void testFile(Node node) throws SQLException {
+    if (pooler.configFile() != null) {
+      String previous = settings().getOrDefault("conffile", "");
+      pointAt(node);
+      load(previous);
+    }
+  }
+
+  private boolean pointsAt(Node node) throws SQLException {
+    return databases().stream().filter(it -> it.pointsAt(node)).count()
+        == pooler.databases().size();
+  }
+
+  private void load(String file) throws SQLException {
+    Sql.execute(connection, "SET conffile = '" + file.replace("'", "''") + "'", "RELOAD");
+  }
+
+  private <T> List<T> show(String view, String databaseColumn, Sql.RowMapper<T> mapper)
+      throws SQLException {
+    List<T> rows = new ArrayList<>();
+    Sql.each(
+        connection,
+        "SHOW " + view,
+        row -> {
+          if (pooler.databases().contains(text(row, databaseColumn))) {
+            rows.add(mapper.from(row));
+          }
+        });
+    return rows;
+  }
+
+  private static String text(ResultSet row, String column) throws SQLException {
+    return Objects.requireNonNullElse(row.getString(column), "");
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (SQLException alreadyBroken) {
+      // The socket is closed either way.
+    }
+  }
+}

@@ -1,0 +1,301 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.net.SocketTimeoutException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
+import org.failoverdashboard.failover.internal.clients.PgBouncerConsole.Database;
+import org.failoverdashboard.failover.internal.clients.RouteStore.Route;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one pooler routed to the published primary, and pauses it for switchovers.
+ *
+ * <p>Invariants: a pause is recorded before it starts, and the record is cleared only after RESUME.
+ * This instance or the next leader therefore ends every pause. An unrecorded pause is an
+ * operator's, and is left alone.
+ */
+final class PoolerController {
+  /**
+   * Well below PgBouncer's default {@code query_wait_timeout}, which disconnects waiting clients.
+   */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(60);
+
+  /** Enough for a proxy that needs three checks, 3 s apart. */
+  private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * For routes that cannot be tested, and for clients that have already waited for a new leader.
+   */
+  private static final Duration SHORT_ROUTE_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
+
+  /** A proxy balances between the former and the new primary until it has checked both. */
+  private static final int CONFIRMATIONS = 4;
+
+  /** The state for which the record is known to need no action. */
+  private record Reconciled(long leaseToken, NodeId primary) {}
+
+  private record Pause(Route route, long startNanos, Duration routeTimeout) {}
+
+  private final ClusterId cluster;
+  private final Pooler pooler;
+  private final RoutingContext context;
+  private final PoolerProbe probe;
+  private volatile PoolerStatus status;
+  private volatile boolean held;
+  private volatile boolean hurried;
+  private volatile @Nullable Pause pause;
+  private @Nullable Reconciled reconciled;
+  private long nextReloadNanos;
+
+  PoolerController(ClusterId cluster, Pooler pooler, RoutingContext context) {
+    this.cluster = cluster;
+    this.pooler = pooler;
+    this.context = context;
+    this.probe = new PoolerProbe(cluster, pooler, context);
+    this.status =
+        new PoolerStatus(
+            pooler.address().toString(), pooler.databases(), false, null, null, null, List.of());
+    this.nextReloadNanos = context.time().nanoTime();
+  }
+
+  Pooler pooler() {
+    return pooler;
+  }
+
+  PoolerStatus status() {
+    return status;
+  }
+
+  /**
+   * Whether this instance has yet to resume the pooler. It stops waiting for one that stays
+   * unavailable.
+   */
+  boolean isPausing() {
+    Pause current = pause;
+    return current != null && !context.passed(current.startNanos() + 2 * MAX_PAUSE.toNanos());
+  }
+
+  /** Stops waiting for the route, because the instance is shutting down. */
+  void hurry() {
+    hurried = true;
+  }
+
+  /** Checks the pooler and records the intent to pause it. Clients are not affected yet. */
+  synchronized void prepare(Node primary) throws SQLException, InterruptedException {
+    probe.disconnect();
+    resumeIfDue();
+    for (ClientProblem problem : probe.configurationProblems(probe.console().databases())) {
+      if (problem.cause() != Cause.POOLER_SESSION_MODE) {
+        throw new SQLException(problem.detail());
+      }
+    }
+    recordPause(new Route(primary.id(), pooler.databases()));
+    held = true;
+  }
+
+  private void recordPause(Route route) throws SQLException {
+    reconciled = null;
+    context.store().write(cluster, pooler.address(), route);
+    pause =
+        new Pause(
+            route,
+            context.time().nanoTime(),
+            probe.isRouteKnown() ? ROUTE_TIMEOUT : SHORT_ROUTE_TIMEOUT);
+  }
+
+  /** Pauses a database on a connection of its own, because PAUSE blocks until it has drained. */
+  void drain(String database) throws SQLException {
+    try (PgBouncerConsole console = probe.connect()) {
+      console.run("PAUSE", database);
+    } catch (SQLException error) {
+      if (!(error.getCause() instanceof SocketTimeoutException)) {
+        throw error;
+      }
+      try (PgBouncerConsole console = probe.connect()) {
+        List<String> blockers = console.blockers();
+        throw new SQLException(
+            "it did not drain within %d s%s"
+                .formatted(
+                    PgBouncerConsole.TIMEOUT_SECONDS,
+                    blockers.isEmpty() ? "" : " because of " + String.join(", ", blockers)),
+            error);
+      }
+    }
+  }
+
+  /** Loads the target's file once, which is the only way to test it before the primary changes. */
+  synchronized void testFile(Node target) throws SQLException {
+    probe.console().testFile(target);
+  }
+
+  /** Lets the next {@link #reconcile} resume the pooler. Does not block. */
+  void release() {
+    held = false;
+  }
+
+  /** Performs any pending action, and refreshes the status. */
+  synchronized void reconcile() throws SQLException, InterruptedException {
+    try {
+      Node primary = context.primary(cluster).orElse(null);
+      if (pause == null && primary != null && context.leadership().leading()) {
+        follow(primary);
+      }
+      resumeIfDue();
+    } catch (SQLException error) {
+      probe.disconnect();
+      throw error;
+    } finally {
+      status = probe.inspect();
+    }
+  }
+
+  private void follow(Node primary) throws SQLException {
+    Reconciled wanted = new Reconciled(context.leadership().token(), primary.id());
+    if (wanted.equals(reconciled)) {
+      correctDrift(primary);
+      return;
+    }
+    if (!context.store().isCurrent(cluster, primary.id())) {
+      context.inventory().refresh();
+      return;
+    }
+    Route route = context.store().read(cluster, pooler.address()).orElse(null);
+    if (route != null && !route.paused().isEmpty()) {
+      pause = new Pause(route, context.time().nanoTime(), SHORT_ROUTE_TIMEOUT);
+    } else if (route != null && !route.primary().equals(primary.id()) && context.mayAct(cluster)) {
+      dropConnections(route.primary());
+    } else {
+      context.store().write(cluster, pooler.address(), new Route(primary.id(), List.of()));
+      reconciled = wanted;
+    }
+  }
+
+  /** Uses KILL, because PAUSE would wait for a failed server. KILL also pauses the database. */
+  private void dropConnections(NodeId formerPrimary) throws SQLException {
+    List<String> running =
+        probe.console().databases().stream()
+            .filter(it -> !it.paused())
+            .map(Database::name)
+            .toList();
+    recordPause(new Route(formerPrimary, running));
+    for (String database : running) {
+      probe.console().run("KILL", database);
+    }
+    report("dropped its connections to the former primary");
+  }
+
+  /** A restarted PgBouncer returns to the file on its command line. */
+  private void correctDrift(Node primary) throws SQLException {
+    if (pooler.configFile() != null
+        && context.mayAct(cluster)
+        && context.passed(nextReloadNanos)
+        && !probe.leadsTo(primary, probe.console().databases())
+        && context.store().isCurrent(cluster, primary.id())) {
+      nextReloadNanos = context.after(RELOAD_INTERVAL);
+      probe.console().pointAt(primary);
+      nextReloadNanos = context.time().nanoTime();
+      report("was routed to " + primary.name());
+    }
+  }
+
+  private void resumeIfDue() throws SQLException, InterruptedException {
+    Pause current = pause;
+    if (current == null) {
+      return;
+    }
+    Route route = current.route();
+    boolean moved =
+        context.primary(cluster).filter(it -> !it.id().equals(route.primary())).isPresent();
+    if (held && !moved && !context.passed(current.startNanos() + MAX_PAUSE.toNanos())) {
+      return;
+    }
+    Outcome outcome = awaitRoute(current);
+    resume(route.paused(), !outcome.primary().equals(route.primary()));
+    pause = null;
+    held = false;
+    report("was resumed" + outcome.detail());
+    context.store().write(cluster, pooler.address(), new Route(outcome.primary(), List.of()));
+  }
+
+  private void resume(List<String> names, boolean moved) throws SQLException {
+    PgBouncerConsole console = probe.console();
+    for (Database database : console.databases()) {
+      if (moved && database.connections() > 0) {
+        // Covers an interrupted KILL. Unlike KILL, this keeps the waiting clients.
+        console.run("RECONNECT", database.name());
+      }
+      if (database.paused() && names.contains(database.name())) {
+        console.run("RESUME", database.name());
+      }
+    }
+  }
+
+  private record Outcome(NodeId primary, String detail) {}
+
+  /**
+   * Routes the pooler to the primary and waits for confirmation. A failure must not prevent RESUME.
+   */
+  private Outcome awaitRoute(Pause current) throws InterruptedException {
+    long deadline = context.after(current.routeTimeout());
+    NodeId before = current.route().primary();
+    while (true) {
+      Node primary = context.primary(cluster).orElse(null);
+      if (primary == null) {
+        return new Outcome(before, " without a primary");
+      }
+      try {
+        boolean moved = !primary.id().equals(before);
+        // A former leader must not restore a route that its successor has changed.
+        if (moved || context.leadership().leading()) {
+          probe.console().pointAt(primary);
+        }
+        if (context.acceptsWrites(cluster, primary) && isConfirmed(primary)) {
+          return new Outcome(primary.id(), " and leads to " + primary.name());
+        }
+      } catch (SQLException error) {
+        probe.disconnect();
+        return new Outcome(
+            primary.id(),
+            ", but could not be routed to "
+                + primary.name()
+                + ": "
+                + RoutingContext.describe(error));
+      }
+      if (hurried || context.passed(deadline)) {
+        return new Outcome(primary.id(), " without confirming its route to " + primary.name());
+      }
+      context.time().sleep(POLL);
+    }
+  }
+
+  private boolean isConfirmed(Node primary) throws SQLException {
+    List<Database> databases = probe.console().databases();
+    return IntStream.range(0, CONFIRMATIONS).allMatch(_ -> probe.leadsTo(primary, databases));
+  }
+
+  private void report(String action) {
+    context.report(
+        cluster, pooler.address().toString(), "Pooler " + pooler.address() + " " + action + ".");
+  }
+
+  synchronized void close() throws SQLException {
+    probe.disconnect();
+    if (context.leadership().leading()
+        && context.inventory().clientRouting(cluster).poolers().stream()
+            .noneMatch(it -> it.address().equals(pooler.address()))) {
+      context.store().delete(cluster, pooler.address());
+    }
+  }
+}

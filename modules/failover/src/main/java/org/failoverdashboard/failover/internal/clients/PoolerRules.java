@@ -1,0 +1,69 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.failover.internal.clients.PgBouncerConsole.Database;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Finds problems in the configuration that a pooler reports. */
+final class PoolerRules {
+  private static final Set<String> LOCAL_HOSTS = Set.of("127.0.0.1", "localhost", "::1");
+
+  private PoolerRules() {}
+
+  static List<ClientProblem> problems(
+      Pooler pooler, List<Database> databases, Map<String, String> settings, List<Node> nodes) {
+    List<ClientProblem> problems = new ArrayList<>();
+    BiConsumer<Cause, String> add =
+        (cause, detail) ->
+            problems.add(new ClientProblem(cause, pooler.address().toString(), detail));
+    if (!"any".equals(settings.get("auth_type"))
+        && !List.of(settings.getOrDefault("admin_users", "").split("[,\\s]+", -1))
+            .contains(pooler.user())) {
+      add.accept(Cause.POOLER_NOT_SWITCHABLE, pooler.user() + " is not in admin_users");
+    }
+    if ("1".equals(settings.get("so_reuseport"))) {
+      add.accept(
+          Cause.POOLER_NOT_SWITCHABLE,
+          "with so_reuseport, a command reaches only one of the processes on the port");
+    }
+    pooler.databases().stream()
+        .filter(name -> databases.stream().noneMatch(it -> it.name().equals(name)))
+        .forEach(name -> add.accept(Cause.POOLER_NOT_SWITCHABLE, "it has no database " + name));
+    for (Database database : databases) {
+      if (pooler.configFile() == null && nodes.stream().anyMatch(database::pointsAt)) {
+        add.accept(
+            Cause.POOLER_NOT_SWITCHABLE,
+            database.name() + " connects directly to a node, but config_file is not set");
+      }
+      if (database.paused()) {
+        add.accept(Cause.POOLER_PAUSED, database.name() + " is paused");
+      }
+      if ("session"
+          .equals(
+              database.poolMode().isEmpty() ? settings.get("pool_mode") : database.poolMode())) {
+        add.accept(Cause.POOLER_SESSION_MODE, database.name() + " uses session pooling");
+      }
+    }
+    return problems;
+  }
+
+  /**
+   * Returns where to test the route. Only declared hosts qualify, because they receive the
+   * password.
+   */
+  static Optional<HostPort> proxy(Pooler pooler, Database database) {
+    String host = pooler.address().host();
+    boolean local = LOCAL_HOSTS.contains(database.host()) || host.equalsIgnoreCase(database.host());
+    return Optional.ofNullable(
+        pooler.proxy() == null && local ? new HostPort(host, database.port()) : pooler.proxy());
+  }
+}

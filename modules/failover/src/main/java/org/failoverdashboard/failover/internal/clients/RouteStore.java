@@ -1,0 +1,98 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+
+/** Records what was done to each pooler, so that the next leader instance can finish it. */
+public final class RouteStore {
+  /**
+   * The recorded state of a pooler.
+   *
+   * @param primary the node that its server connections were opened to
+   * @param paused the databases that must be resumed
+   */
+  record Route(NodeId primary, List<String> paused) {}
+
+  private final DataSource database;
+  private final LeaderLease lease;
+
+  public RouteStore(DataSource database, LeaderLease lease) {
+    this.database = database;
+    this.lease = lease;
+  }
+
+  /**
+   * Whether this instance holds the lease and the node is the published primary. The cached
+   * inventory may be older.
+   */
+  boolean isCurrent(ClusterId cluster, NodeId primary) throws SQLException {
+    return Sql.one(
+        database,
+        LeaseGuardedStatements.HELD
+            + "select exists (select from held, cluster where id = ? and primary_node = ?)",
+        row -> row.getBoolean(1),
+        LeaderLease.NAME,
+        lease.holder(),
+        lease.token(),
+        cluster.value(),
+        primary.value());
+  }
+
+  Optional<Route> read(ClusterId cluster, HostPort pooler) throws SQLException {
+    return Sql.list(
+            database,
+            "select primary_node, paused from pooler_route where cluster_id = ? and pooler = ?",
+            row ->
+                new Route(
+                    new NodeId(row.getObject(1, UUID.class)),
+                    List.of((String[]) row.getArray(2).getArray())),
+            cluster.value(),
+            pooler.toString())
+        .stream()
+        .findFirst();
+  }
+
+  void write(ClusterId cluster, HostPort pooler, Route route) throws SQLException {
+    int rows =
+        Sql.update(
+            database,
+            LeaseGuardedStatements.HELD
+                + """
+                insert into pooler_route (cluster_id, pooler, primary_node, paused)
+                select ?, ?, ?, string_to_array(?, ',') from held
+                on conflict (cluster_id, pooler) do update
+                  set primary_node = excluded.primary_node, paused = excluded.paused
+                """,
+            LeaderLease.NAME,
+            lease.holder(),
+            lease.token(),
+            cluster.value(),
+            pooler.toString(),
+            route.primary().value(),
+            String.join(",", route.paused()));
+    if (rows != 1) {
+      throw new SQLException("this instance is no longer the leader");
+    }
+  }
+
+  /**
+   * Forgets a removed pooler, so that adding it after a later failover does not disconnect its
+   * clients.
+   */
+  void delete(ClusterId cluster, HostPort pooler) throws SQLException {
+    Sql.update(
+        database,
+        "delete from pooler_route where cluster_id = ? and pooler = ? and paused = '{}'",
+        cluster.value(),
+        pooler.toString());
+  }
+}

@@ -1,0 +1,78 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * The dependencies of the pooler and DNS controllers.
+ *
+ * @param managed whether this installation may change a cluster's routes
+ */
+public record RoutingContext(
+    Inventory inventory,
+    MonitoringService monitoring,
+    RouteStore store,
+    Leadership leadership,
+    Predicate<ClusterId> managed,
+    EventEmitter emitter,
+    Time time) {
+
+  boolean mayAct(ClusterId cluster) {
+    return leadership.leading() && managed.test(cluster);
+  }
+
+  Optional<Node> primary(ClusterId id) {
+    return inventory
+        .cluster(id)
+        .flatMap(cluster -> Optional.ofNullable(cluster.primary()).flatMap(cluster::node));
+  }
+
+  List<NodeObservations> nodes(ClusterId cluster) {
+    return monitoring.cluster(cluster).map(seen -> seen.observations().nodes()).orElse(List.of());
+  }
+
+  boolean acceptsWrites(ClusterId cluster, Node node) {
+    return nodes(cluster).stream()
+        .anyMatch(it -> it.node().id().equals(node.id()) && it.acceptsWrites());
+  }
+
+  long after(Duration delay) {
+    return time.nanoTime() + delay.toNanos();
+  }
+
+  boolean passed(long deadlineNanos) {
+    return time.nanoTime() - deadlineNanos >= 0;
+  }
+
+  void report(ClusterId id, String subject, String message) {
+    inventory
+        .cluster(id)
+        .ifPresent(cluster ->
+            emitter.write(
+                cluster.name(),
+                "cluster.clients_routed",
+                Actor.observer(monitoring.instanceName()),
+                null,
+                message,
+                Map.of("subject", subject)));
+  }
+
+  /** Returns the error's message as part of a sentence. */
+  static String describe(Exception error) {
+    return Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName())
+        .replaceFirst("\\.$", "");
+  }
+}

@@ -1,0 +1,51 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.failover.internal.clients.PgBouncerConsole.Database;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.junit.jupiter.api.Test;
+
+class PoolerRulesTest {
+  private static final Pooler POOLER =
+      new Pooler(new HostPort("pool", 6432), "admin", List.of("app"), null, null);
+
+  private static Database at(String host) {
+    return new Database("app", host, 5432, "app", "", 0, false);
+  }
+
+  @Test
+  void testsRoutesOnlyOnDeclaredHosts() {
+    assertThat(PoolerRules.proxy(POOLER, at("127.0.0.1"))).contains(new HostPort("pool", 5432));
+    assertThat(PoolerRules.proxy(POOLER, at("elsewhere"))).isEmpty();
+  }
+
+  @Test
+  void findsWhatPreventsASwitch() {
+    assertThat(
+            PoolerRules.problems(
+                POOLER,
+                List.of(at("proxy")),
+                Map.of("admin_users", "root, admin", "pool_mode", "transaction"),
+                List.of()))
+        .isEmpty();
+    assertThat(
+            PoolerRules.problems(
+                POOLER, List.of(), Map.of("admin_users", "administrator"), List.of()))
+        .extracting(ClientProblem::detail)
+        .containsExactly("admin is not in admin_users", "it has no database app");
+    assertThat(
+            PoolerRules.problems(
+                POOLER,
+                List.of(at("proxy")),
+                Map.of("admin_users", "admin", "pool_mode", "session", "so_reuseport", "1"),
+                List.of()))
+        .extracting(ClientProblem::cause)
+        .containsExactly(Cause.POOLER_NOT_SWITCHABLE, Cause.POOLER_SESSION_MODE);
+  }
+}

@@ -1,0 +1,127 @@
+package org.failoverdashboard.lab;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.regions.api.edits.PoolerForm;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+
+/**
+ * A real PgBouncer in transaction mode, with one configuration file for each node of a lab cluster.
+ */
+public final class LabPgBouncer implements AutoCloseable {
+  public static final String DATABASE = "app-db";
+
+  private final int port = PortAllocator.shared().next();
+  private final Path home;
+  private final Credentials login;
+  private final ChildProcess process;
+
+  /**
+   * @param backend the address to connect to while a node is the primary
+   */
+  public LabPgBouncer(Path directory, LabCluster cluster, Function<LabNode, HostPort> backend)
+      throws IOException {
+    home = Files.createDirectories(directory.resolve("pgbouncer-" + port));
+    login = cluster.writer();
+    ProcessUser.detect().chown(home);
+    ProcessUser.detect()
+        .chown(
+            Files.writeString(
+                home.resolve("users"),
+                "\"%s\" \"%s\"\n".formatted(login.user(), login.password())));
+    for (LabNode node : cluster.nodes()) {
+      HostPort server = backend.apply(node);
+      ProcessUser.detect()
+          .chown(
+              Files.writeString(
+                  file(node.name()),
+                  """
+                  [databases]
+                  %s = host=%s port=%d dbname=%s
+                  [pgbouncer]
+                  listen_addr = 127.0.0.1
+                  listen_port = %d
+                  unix_socket_dir =
+                  auth_type = scram-sha-256
+                  auth_file = users
+                  admin_users = %s
+                  pool_mode = transaction
+                  default_pool_size = 10
+                  server_login_retry = 1
+                  ignore_startup_parameters = extra_float_digits
+                  """
+                      .formatted(
+                          DATABASE,
+                          server.host(),
+                          server.port(),
+                          login.database(),
+                          port,
+                          login.user())));
+    }
+    process =
+        ChildProcess.start(
+            ProcessUser.detect(),
+            List.of("/usr/sbin/pgbouncer", file(cluster.primary().orElseThrow().name()).toString()),
+            Map.of(),
+            home,
+            directory.resolve("pgbouncer-" + port + ".log"));
+    if (!cluster.await(() -> process.logTail().contains("process up"))) {
+      process.killTree();
+      throw new IOException("PgBouncer did not start: " + process.logTail());
+    }
+  }
+
+  public int port() {
+    return port;
+  }
+
+  public Path file(String node) {
+    return home.resolve(node + ".ini");
+  }
+
+  /** Returns its inventory entry. */
+  public PoolerForm form(boolean direct) {
+    return new PoolerForm(
+        "127.0.0.1",
+        port,
+        login.user(),
+        List.of(DATABASE),
+        direct ? file("{node}").toString() : null,
+        null,
+        login.password(),
+        null,
+        null);
+  }
+
+  /** Connects as an application does. */
+  public Connection connect() throws SQLException {
+    return open(DATABASE + "?prepareThreshold=0");
+  }
+
+  public Connection console() throws SQLException {
+    return open("pgbouncer?preferQueryMode=simple&replication=database");
+  }
+
+  private Connection open(String path) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + port + "/" + path + "&socketTimeout=50",
+        login.user(),
+        login.password());
+  }
+
+  @Override
+  public void close() {
+    process.killTree();
+  }
+}

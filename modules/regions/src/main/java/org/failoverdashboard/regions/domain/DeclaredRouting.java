@@ -1,0 +1,150 @@
+package org.failoverdashboard.regions.domain;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.failoverdashboard.regions.api.edits.DnsForm;
+import org.failoverdashboard.regions.api.edits.PoolerForm;
+import org.failoverdashboard.regions.api.inventory.ClientRouting;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster's validated poolers and DNS names.
+ *
+ * @param secrets by secret id; a pooler without a password has no entry
+ */
+public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource> secrets) {
+  public static final DeclaredRouting NONE = new DeclaredRouting(ClientRouting.NONE, Map.of());
+
+  /** Ignores unknown fields, which a newer version may have written. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .serializationInclusion(JsonInclude.Include.NON_NULL)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .build();
+
+  private record Forms(@Nullable List<PoolerForm> poolers, @Nullable DnsForm dns) {}
+
+  public DeclaredRouting {
+    secrets = Map.copyOf(secrets);
+  }
+
+  /**
+   * Reads the result of {@link #toJson}. It was validated when it was stored, so violations are
+   * ignored.
+   */
+  public static DeclaredRouting fromJson(@Nullable String json) {
+    if (json == null) {
+      return NONE;
+    }
+    try {
+      Forms forms = JSON.readValue(json, Forms.class);
+      return RoutingValidator.read(
+          forms.poolers(), forms.dns(), NONE, new FieldValidator(new ViolationCollector(""), ""));
+    } catch (JsonProcessingException damaged) {
+      throw new IllegalStateException("The column cluster.client_routing is invalid", damaged);
+    }
+  }
+
+  /** Returns the stored form, without secrets; null if nothing is declared. */
+  public @Nullable String toJson() {
+    return equals(NONE) ? null : JSON.valueToTree(new Forms(poolerForms(), dnsForm())).toString();
+  }
+
+  /** Returns the fields for comparison and display. */
+  Map<String, Object> fields() {
+    if (equals(NONE)) {
+      return Map.of();
+    }
+    Map<String, Object> fields =
+        JSON.convertValue(new Forms(poolerForms(), dnsForm()), new TypeReference<>() {});
+    if (secrets.values().stream().anyMatch(PasswordSource.Plain.class::isInstance)) {
+      fields.put("client_secrets", "(a new password)");
+    }
+    return fields;
+  }
+
+  /** Returns the hosts to connect to, by field. */
+  public Map<String, String> hosts() {
+    Map<String, String> hosts = new LinkedHashMap<>();
+    for (int i = 0; i < routing.poolers().size(); i++) {
+      Pooler pooler = routing.poolers().get(i);
+      hosts.put("poolers[" + i + "].host", pooler.address().host());
+      if (pooler.proxy() != null) {
+        hosts.put("poolers[" + i + "].proxy", pooler.proxy().host());
+      }
+    }
+    if (routing.dns() != null) {
+      hosts.put("dns.host", routing.dns().server().host());
+    }
+    return hosts;
+  }
+
+  /** Returns the references to secrets, by field. */
+  public Map<String, String> references() {
+    Map<String, String> references = new LinkedHashMap<>();
+    for (int i = 0; i < routing.poolers().size(); i++) {
+      if (secrets.get(routing.poolers().get(i).secretId())
+          instanceof PasswordSource.Reference(String text)) {
+        references.put("poolers[" + i + "].password_reference", text);
+      }
+    }
+    if (routing.dns() != null
+        && secrets.get(routing.dns().secretId()) instanceof PasswordSource.Reference(String text)) {
+      references.put("dns.secret_reference", text);
+    }
+    return references;
+  }
+
+  @Nullable List<PoolerForm> poolerForms() {
+    return routing.poolers().isEmpty() ? null : routing.poolers().stream().map(this::form).toList();
+  }
+
+  private PoolerForm form(Pooler pooler) {
+    return new PoolerForm(
+        pooler.address().host(),
+        pooler.address().port(),
+        pooler.user(),
+        pooler.databases(),
+        pooler.configFile(),
+        pooler.proxy() == null ? null : pooler.proxy().toString(),
+        null,
+        reference(pooler.secretId()),
+        stored(pooler.secretId()));
+  }
+
+  @Nullable DnsForm dnsForm() {
+    Dns dns = routing.dns();
+    return dns == null
+        ? null
+        : new DnsForm(
+            dns.server().host(),
+            dns.server().port(),
+            dns.zone(),
+            dns.primary(),
+            dns.replicas(),
+            dns.ttl(),
+            dns.keyName(),
+            dns.algorithm(),
+            dns.addresses().isEmpty() ? null : new TreeMap<>(dns.addresses()),
+            null,
+            reference(dns.secretId()),
+            stored(dns.secretId()));
+  }
+
+  private @Nullable String reference(String id) {
+    return secrets.get(id) instanceof PasswordSource.Reference(String text) ? text : null;
+  }
+
+  private boolean stored(String id) {
+    return secrets.containsKey(id) && reference(id) == null;
+  }
+}

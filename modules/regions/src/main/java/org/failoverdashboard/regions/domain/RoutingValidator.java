@@ -1,0 +1,255 @@
+package org.failoverdashboard.regions.domain;
+
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.edits.DnsForm;
+import org.failoverdashboard.regions.api.edits.PoolerForm;
+import org.failoverdashboard.regions.api.inventory.ClientRouting;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the poolers and DNS names of a cluster. */
+final class RoutingValidator {
+  private static final int MAX_POOLERS = 32;
+  private static final int MAX_DATABASES = 32;
+  private static final int MAX_SECRET_LENGTH = 1_000;
+  private static final int MAX_NAME_LENGTH = 240;
+  private static final List<String> ALGORITHMS =
+      List.of("hmac-sha256", "hmac-sha384", "hmac-sha512");
+  private static final DnsForm NO_DNS =
+      new DnsForm(null, null, null, null, null, null, null, null, null, null, null, null);
+
+  // Databases and paths become part of console commands, which have no parameters.
+  private static final Pattern DATABASE = Pattern.compile("(?!pgbouncer$)[A-Za-z0-9_$.-]{1,63}");
+  private static final Pattern FILE = Pattern.compile("/[\\w./-]{0,120}\\{node}[\\w./-]{0,60}");
+  private static final Pattern NAME =
+      Pattern.compile("(?=.{1," + MAX_NAME_LENGTH + "}$)[\\w-]{1,63}(\\.[\\w-]{1,63})*\\.?");
+  private static final Pattern IPV4 =
+      Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(\\.(?!$)|$)){4}");
+
+  private final DeclaredRouting before;
+  private final Map<String, PasswordSource> secrets = new HashMap<>();
+
+  private RoutingValidator(DeclaredRouting before) {
+    this.before = before;
+  }
+
+  /** An omitted part keeps its value, so that a client that does not know it cannot delete it. */
+  static DeclaredRouting read(
+      @Nullable List<PoolerForm> poolers,
+      @Nullable DnsForm dns,
+      DeclaredRouting before,
+      FieldValidator fields) {
+    RoutingValidator validator = new RoutingValidator(before);
+    return new DeclaredRouting(
+        new ClientRouting(
+            validator.poolers(poolers == null ? before.poolerForms() : poolers, fields),
+            validator.dns(dns == null ? before.dnsForm() : dns, fields.at("dns"))),
+        validator.secrets);
+  }
+
+  /** Reports poolers and names that another cluster already routes to its own primary. */
+  static void rejectShared(
+      DeclaredCluster cluster, DeclaredCluster other, BiConsumer<String, String> reject) {
+    ClientRouting own = cluster.clients().routing();
+    ClientRouting theirs = other.clients().routing();
+    for (Pooler pooler : own.poolers()) {
+      if (theirs.poolers().stream().anyMatch(it -> conflict(pooler, it))) {
+        reject.accept(
+            "poolers",
+            "%s is also a pooler of %s; clusters can share a pooler only with different databases and without config_file"
+                .formatted(pooler.address(), other.name()));
+      }
+    }
+    if (own.dns() != null
+        && theirs.dns() != null
+        && !Collections.disjoint(own.dns().names(), theirs.dns().names())) {
+      reject.accept("dns", "uses a name of " + other.name() + "; choose another name");
+    }
+  }
+
+  private static boolean conflict(Pooler one, Pooler other) {
+    return one.address().equals(other.address())
+        && (one.configFile() != null
+            || other.configFile() != null
+            || !Collections.disjoint(one.databases(), other.databases()));
+  }
+
+  private List<Pooler> poolers(@Nullable List<PoolerForm> forms, FieldValidator fields) {
+    List<Pooler> poolers = InventoryDocumentValidator.each(fields, "poolers", forms, this::pooler);
+    if (poolers.size() > MAX_POOLERS) {
+      fields.reject("poolers", "must have at most " + MAX_POOLERS + " entries");
+    }
+    if (poolers.stream().map(Pooler::address).distinct().count() < poolers.size()) {
+      fields.reject(
+          "poolers", "lists an address twice; list each pooler once, with all its databases");
+    }
+    return poolers;
+  }
+
+  private Pooler pooler(PoolerForm form, FieldValidator fields) {
+    if (form.configFile() != null) {
+      fields.matching(
+          "config_file",
+          form.configFile(),
+          FILE,
+          "must be an absolute path of letters, digits and _ . - that contains {node}, such as /etc/pgbouncer/{node}.ini");
+    }
+    HostPort proxy = form.proxy() == null ? null : NodeValidator.address(form.proxy());
+    if (form.proxy() != null && (proxy == null || form.configFile() != null)) {
+      fields.reject("proxy", "must be host:port, and cannot be combined with config_file");
+    }
+    Pooler pooler =
+        new Pooler(
+            address(form.host(), form.port(), 6432, fields),
+            fields.text("user", form.user()),
+            databases(Objects.requireNonNullElse(form.databases(), List.of()), fields),
+            form.configFile(),
+            proxy);
+    secret(
+        pooler.secretId(),
+        "password",
+        form.password(),
+        form.passwordReference(),
+        form.passwordStored(),
+        fields);
+    return pooler;
+  }
+
+  private static List<String> databases(List<String> names, FieldValidator fields) {
+    if (names.isEmpty() || names.size() > MAX_DATABASES) {
+      fields.reject(
+          "databases", "must list 1 to " + MAX_DATABASES + " of PgBouncer's database entries");
+    }
+    return IntStream.range(0, names.size())
+        .mapToObj(i ->
+            fields.matching(
+                "databases[" + i + "]",
+                names.get(i),
+                DATABASE,
+                "must be 1 to 63 letters, digits or any of _ $ . - and not the console database pgbouncer"))
+        .distinct()
+        .toList();
+  }
+
+  private @Nullable Dns dns(@Nullable DnsForm form, FieldValidator fields) {
+    if (form == null || form.equals(NO_DNS)) {
+      return null;
+    }
+    String zone = name("zone", form.zone(), fields);
+    Dns dns =
+        new Dns(
+            address(form.host(), form.port(), 53, fields),
+            zone,
+            nameIn(zone, "primary", form.primary(), fields),
+            form.replicas() == null ? null : nameIn(zone, "replicas", form.replicas(), fields),
+            fields.within("ttl", form.ttl(), 0, 3_600, 5),
+            name("key_name", form.keyName(), fields),
+            Objects.requireNonNullElse(form.algorithm(), ALGORITHMS.getFirst()),
+            addresses(Objects.requireNonNullElse(form.addresses(), Map.of()), fields));
+    if (dns.primary().equals(dns.replicas())) {
+      fields.reject("replicas", "must differ from primary");
+    }
+    if (!ALGORITHMS.contains(dns.algorithm())) {
+      fields.reject("algorithm", "must be one of " + String.join(", ", ALGORITHMS));
+    }
+    secret(
+        dns.secretId(),
+        "secret",
+        form.secret(),
+        form.secretReference(),
+        form.secretStored(),
+        fields);
+    if (!secrets.containsKey(dns.secretId())
+        || (form.secret() != null && !isBase64(form.secret()))) {
+      fields.reject(
+          "secret", "must be the TSIG key in Base64; alternatively, specify secret_reference");
+    }
+    return dns;
+  }
+
+  private static boolean isBase64(String text) {
+    try {
+      return Base64.getDecoder().decode(text).length > 0;
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
+  }
+
+  private static Map<String, String> addresses(
+      Map<String, String> submitted, FieldValidator fields) {
+    Map<String, String> addresses = new HashMap<>();
+    submitted.forEach((node, address) ->
+        addresses.put(
+            fields.name("addresses", node),
+            fields.matching("addresses", address, IPV4, "must map node names to IPv4 addresses")));
+    return addresses;
+  }
+
+  private static String nameIn(
+      String zone, String field, @Nullable String value, FieldValidator fields) {
+    String name = name(field, value, fields);
+    if (!name.isEmpty() && !zone.isEmpty() && !name.endsWith("." + zone)) {
+      fields.reject(field, "must be a full name within the zone, such as billing." + zone);
+    }
+    return name;
+  }
+
+  private static String name(String field, @Nullable String value, FieldValidator fields) {
+    return fields
+        .matching(
+            field, value, NAME, "must be a DNS name of at most " + MAX_NAME_LENGTH + " characters")
+        .toLowerCase(Locale.ROOT)
+        .replaceFirst("\\.$", "");
+  }
+
+  private static HostPort address(
+      @Nullable String host, @Nullable Integer port, int defaultPort, FieldValidator fields) {
+    String name = NodeValidator.host(fields, "host", host);
+    return new HostPort(
+        name.isEmpty() ? "(missing)" : name, NodeValidator.port(fields, "port", port, defaultPort));
+  }
+
+  private void secret(
+      String id,
+      String field,
+      @Nullable String plain,
+      @Nullable String reference,
+      @Nullable Boolean stored,
+      FieldValidator fields) {
+    PasswordSource previous = before.secrets().get(id);
+    if (plain != null && reference != null) {
+      fields.reject(field, "specify only one of %s and %s_reference".formatted(field, field));
+    }
+    if (plain != null) {
+      if (plain.isEmpty() || plain.length() > MAX_SECRET_LENGTH || plain.indexOf('\0') >= 0) {
+        fields.reject(field, "must have 1 to " + MAX_SECRET_LENGTH + " characters other than NUL");
+      }
+      secrets.put(id, new PasswordSource.Plain(plain));
+    } else if (reference != null) {
+      if (PasswordReference.parse(reference).isEmpty()) {
+        fields.reject(
+            field + "_reference",
+            "must be env:NAME or file:/PATH, where NAME does not start with FAILOVER_");
+      }
+      secrets.put(id, new PasswordSource.Reference(reference));
+    } else if (previous != null && !Boolean.FALSE.equals(stored)) {
+      secrets.put(id, previous);
+    } else if (Boolean.TRUE.equals(stored)) {
+      fields.reject(
+          field,
+          "must be entered again; a stored value is only used for the addresses and names that it was entered for");
+      secrets.put(id, new PasswordSource.Stored());
+    }
+  }
+}

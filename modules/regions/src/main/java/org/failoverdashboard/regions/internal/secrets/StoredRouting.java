@@ -1,0 +1,76 @@
+package org.failoverdashboard.regions.internal.secrets;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.regions.domain.DeclaredRouting;
+import org.failoverdashboard.regions.domain.PasswordSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster's stored poolers and DNS names.
+ *
+ * @param encrypted a JSON object with all their secrets by id; null if there are none
+ */
+public record StoredRouting(
+    UUID cluster, DeclaredRouting declared, @Nullable ByteBuffer encrypted) {
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /** Treats resubmitted, identical secrets as unchanged. */
+  public DeclaredRouting withoutKnownSecrets(DeclaredRouting submitted, SecretCipher cipher) {
+    Map<String, PasswordSource> secrets = new HashMap<>(submitted.secrets());
+    readable(cipher)
+        .forEach((id, value) ->
+            secrets.replace(id, new PasswordSource.Plain(value), new PasswordSource.Stored()));
+    return new DeclaredRouting(submitted.routing(), secrets);
+  }
+
+  /** Returns the ciphertext to store with a new declaration. */
+  public byte @Nullable [] encryptFor(DeclaredRouting next, SecretCipher cipher) {
+    if (next.secrets().equals(declared.secrets())) {
+      return encrypted == null ? null : bytes(encrypted);
+    }
+    Map<String, String> values = new TreeMap<>(readable(cipher));
+    values.keySet().removeIf(id -> !(next.secrets().get(id) instanceof PasswordSource.Stored));
+    next.secrets()
+        .forEach((id, secret) -> {
+          if (secret instanceof PasswordSource.Plain(String value)) {
+            values.put(id, value);
+          }
+        });
+    return values.isEmpty() ? null : cipher.encrypt(cluster, JSON.valueToTree(values).toString());
+  }
+
+  String decrypt(String id, SecretCipher cipher) {
+    String value = readable(cipher).get(id);
+    if (value == null) {
+      throw new MissingSecretException(
+          "the stored secret cannot be decrypted; check FAILOVER_SECRET_KEY, or enter the secret again");
+    }
+    return value;
+  }
+
+  /** Returns no secrets if the key has changed, so that users can enter them again. */
+  private Map<String, String> readable(SecretCipher cipher) {
+    try {
+      return encrypted == null
+          ? Map.of()
+          : JSON.readValue(cipher.decrypt(cluster, bytes(encrypted)), new TypeReference<>() {});
+    } catch (MissingSecretException | JsonProcessingException unreadable) {
+      return Map.of();
+    }
+  }
+
+  private static byte[] bytes(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
+}

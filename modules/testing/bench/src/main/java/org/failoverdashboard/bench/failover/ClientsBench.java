@@ -1,0 +1,259 @@
+package org.failoverdashboard.bench.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabPgBouncer;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.StateDirectory;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.PoolerForm;
+
+/**
+ * Measures switchovers as 50 pgbench clients see them through two PgBouncers, for {@code ./failover
+ * bench clients}.
+ */
+public final class ClientsBench {
+  private static final String CLUSTER = "/api/v1/clusters/bench";
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /**
+   * @param stallsMs the longest transaction of each switchover, in ascending order
+   */
+  record Result(String route, long transactions, List<Long> stallsMs) {}
+
+  private final CommandContext context;
+  private final Path directory;
+  private final LabDashboard system;
+  private final LabCluster cluster;
+  private long transactions;
+
+  private ClientsBench(CommandContext context) {
+    this.context = context;
+    directory = StateDirectory.of(context.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    PortAllocator ports = PortAllocator.shared();
+    system =
+        LabDashboard.start(
+            new LabDashboard.Options(
+                context.repository(),
+                directory,
+                ports.next(),
+                ports.next(),
+                Map.of("FAILOVER_AGENT_PORT", String.valueOf(ports.next()))),
+            List.of(
+                LabSpec.synchronous("bench", directory.resolve("bench"), FailoverBench.REGIONS)
+                    .withoutProxies()),
+            UnaryOperator.identity(),
+            context.time());
+    ShutdownHook.register("end-bench", system::close);
+    cluster = system.lab().clusters().getFirst();
+  }
+
+  public static void run(List<String> arguments, CommandContext context) {
+    CliArguments options = CliArguments.parse(arguments, Set.of("runs", "settle"));
+    int runs = options.count("runs", 20);
+    Duration settle = Duration.ofSeconds(options.count("settle", 30));
+    if (!Files.exists(Path.of("/usr/sbin/pgbouncer"))
+        || !Files.exists(Path.of("/usr/sbin/haproxy"))
+        || !Files.exists(Path.of("/usr/bin/pgbench"))) {
+      throw new LauncherException(
+          "This benchmark needs the Debian packages pgbouncer, haproxy and postgresql.");
+    }
+    context.console().print("Starting Failover Dashboard and three servers");
+    ClientsBench bench = new ClientsBench(context);
+    context.pause(settle);
+    try {
+      bench.measure(runs);
+    } catch (IOException e) {
+      throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
+    }
+  }
+
+  private void measure(int runs) throws IOException {
+    new SqlClient(
+            () -> cluster.primary().orElseThrow().server().connect(cluster.writer().database()))
+        .execute("create table public.load (client int)", "grant all on public.load to public");
+    HostPort proxy = new HostPort("127.0.0.1", PortAllocator.shared().next());
+    ChildProcess haproxy = startHaproxy(proxy);
+    try {
+      ResultFile.write(
+          context.repository().resolve("target/bench/clients.json"),
+          List.of(measure("direct", LabNode::address, runs), measure("haproxy", _ -> proxy, runs)));
+    } finally {
+      haproxy.killTree();
+    }
+  }
+
+  private Result measure(String route, Function<LabNode, HostPort> backend, int runs)
+      throws IOException {
+    try (LabPgBouncer one = new LabPgBouncer(directory, cluster, backend);
+        LabPgBouncer two = new LabPgBouncer(directory, cluster, backend)) {
+      declare(List.of(one.form(route.equals("direct")), two.form(route.equals("direct"))));
+      transactions = 0;
+      List<Long> stalls = new ArrayList<>();
+      for (int run = 1; run <= runs; run++) {
+        system.awaitHealthy();
+        stalls.add(
+            switchOver(Files.createDirectory(directory.resolve(route + run)), List.of(one, two)));
+        context.console().print("%s %d: stall %d ms".formatted(route, run, stalls.getLast()));
+      }
+      Collections.sort(stalls);
+      context
+          .console()
+          .print(
+              "%s: %d switchovers, %d transactions, none failed; median stall %d ms, worst %d ms"
+                  .formatted(route, runs, transactions, stalls.get(runs / 2), stalls.getLast()));
+      declare(List.of());
+      return new Result(route, transactions, stalls);
+    }
+  }
+
+  /** Uses the configuration from the Connect panel. */
+  private ChildProcess startHaproxy(HostPort address) throws IOException {
+    String text =
+        system.client().get(CLUSTER + "/clients").findValuesAsText("text").stream()
+            .filter(it -> it.startsWith("listen "))
+            .findFirst()
+            .orElseThrow();
+    Path file =
+        Files.writeString(
+            directory.resolve("haproxy.cfg"),
+            "global\n  maxconn 200\n"
+                + text.replace("bind :5432", "bind " + address)
+                    .replace("DASHBOARD_HOST", "127.0.0.1"));
+    ProcessUser.detect().chown(file);
+    return ChildProcess.start(
+        ProcessUser.detect(),
+        List.of("/usr/sbin/haproxy", "-db", "-f", file.toString()),
+        Map.of(),
+        directory,
+        directory.resolve("haproxy.log"));
+  }
+
+  private void declare(List<PoolerForm> poolers) {
+    system.importInventory(inventory ->
+        new InventoryForm(
+            inventory.regions(),
+            List.of(new ClusterForm("bench", null, null, null, null, null, poolers, null))));
+    await(
+        "the poolers lead to the primary",
+        () ->
+            poll(CLUSTER + "/clients").findValues("routed_to").stream()
+                    .filter(JsonNode::isTextual)
+                    .count()
+                == poolers.size());
+  }
+
+  /** Returns the longest transaction in milliseconds, and fails if any transaction did. */
+  private long switchOver(Path home, List<LabPgBouncer> poolers) throws IOException {
+    ProcessUser.detect().chown(home);
+    ProcessUser.detect()
+        .chown(
+            Files.writeString(
+                home.resolve("load.sql"),
+                "begin;\ninsert into public.load values (:client_id);\ncommit;\n"));
+    List<ChildProcess> loads = new ArrayList<>();
+    for (LabPgBouncer pooler : poolers) {
+      loads.add(pgbench(home, pooler));
+    }
+    await(
+        "pgbench runs",
+        () ->
+            loads.stream()
+                .allMatch(it -> !it.isAlive() || it.logTail().split("progress:", -1).length > 2));
+    JsonNode accepted =
+        system.client().send("POST", CLUSTER + "/switchover", "{\"reason\":\"benchmark\"}").body();
+    if (!accepted.path("operation").has("id")) {
+      throw new IOException("the switchover was not accepted: " + accepted);
+    }
+    String operation = "/api/v1/operations/" + accepted.path("operation").path("id").asText();
+    await("the switchover ends", () -> poll(operation).hasNonNull("ended_at"));
+    if (!poll(operation).path("state").asText().equals("COMPLETED")) {
+      throw new IOException("the switchover failed: " + poll(operation));
+    }
+    context.pause(Duration.ofSeconds(1));
+    for (ChildProcess load : loads) {
+      // The alarm ends the run as its time limit would, after the open transactions.
+      new ProcessBuilder("sh", "-c", "kill -ALRM " + load.pid()).start();
+      if (!load.awaitExit(LIMIT) || load.exitCode() != 0) {
+        throw new IOException("a transaction failed: " + load.logTail());
+      }
+    }
+    return longestTransaction(home);
+  }
+
+  private ChildProcess pgbench(Path home, LabPgBouncer pooler) throws IOException {
+    return ChildProcess.start(
+        ProcessUser.detect(),
+        List.of(
+            "/usr/bin/pgbench",
+            "-nl",
+            "-c25",
+            "-R250",
+            "-T600",
+            "-P1",
+            "-fload.sql",
+            "-h127.0.0.1",
+            "-p" + pooler.port(),
+            "-U" + cluster.writer().user(),
+            LabPgBouncer.DATABASE),
+        Map.of("PGPASSWORD", cluster.writer().password()),
+        home,
+        home.resolve(pooler.port() + ".out"));
+  }
+
+  private long longestTransaction(Path home) throws IOException {
+    long longest = 0;
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(home, "pgbench_log.*")) {
+      for (Path log : logs) {
+        for (String line : Files.readAllLines(log)) {
+          // The latency minus the schedule lag, in microseconds.
+          String[] columns = line.split(" ", -1);
+          longest = Math.max(longest, Long.parseLong(columns[2]) - Long.parseLong(columns[6]));
+          transactions++;
+        }
+      }
+    }
+    return longest / 1_000;
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    long deadline = context.time().nanoTime() + LIMIT.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (context.time().nanoTime() - deadline > 0) {
+        throw new LauncherException("Timed out waiting until " + what + ".");
+      }
+      context.pause(Duration.ofMillis(200));
+    }
+  }
+
+  private JsonNode poll(String path) {
+    return system.client().get(path);
+  }
+}

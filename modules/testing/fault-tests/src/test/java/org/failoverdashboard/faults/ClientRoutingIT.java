@@ -1,0 +1,319 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
+import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
+import org.failoverdashboard.failover.api.ConnectionSetting;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.internal.clients.DnsZone;
+import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabPgBouncer;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.edits.DnsForm;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Switches a cluster behind two real PgBouncers and a real name server. */
+@Timeout(240)
+@Tag("slow")
+class ClientRoutingIT extends DedicatedLab {
+  private static final String PRIMARY = "orders.db.test";
+  private static final String REPLICAS = "orders-ro.db.test";
+
+  private LabPgBouncer first;
+  private LabPgBouncer second;
+
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan().observers("heir");
+  }
+
+  @BeforeEach
+  void startPoolers() throws IOException {
+    first = new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
+    second = new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
+    declare(Map.of("poolers", List.of(first.form(true), second.form(true))));
+    awaitRoutedTo(lab.primary());
+  }
+
+  @AfterEach
+  void stopPoolers() {
+    declare(Map.of());
+    try {
+      lab.await("the controllers have stopped", () -> poolers().isEmpty());
+    } finally {
+      first.close();
+      second.close();
+    }
+  }
+
+  @Test
+  void switchoverKeepsClientsOrIsRefused() throws Exception {
+    LabNode old = lab.primary();
+    LabNode target = lab.standbys().getFirst();
+    try (Connection blocker = first.connect();
+        Connection client = second.connect()) {
+      blocker.setAutoCommit(false);
+      String pid = Sql.one(blocker, "select pg_backend_pid()", row -> row.getString(1));
+      assertRefused(target, "did not drain within 3 s because of backend PID " + pid);
+      assertWritesOn(client, old);
+      blocker.setAutoCommit(true);
+
+      Path moved = Files.move(first.file(target.name()), first.file("moved"));
+      assertRefused(target, target.name() + ".ini");
+      assertWritesOn(blocker, old);
+      Files.move(moved, first.file(target.name()));
+
+      // A switchover must not end an operator's pause.
+      assertWritesOn(client, old);
+      new SqlClient(second::console).execute("PAUSE \"app-db\"");
+      assertRefused(target, "app-db is paused");
+      new SqlClient(second::console).execute("RESUME \"app-db\"");
+
+      UUID operation = switchOver(target);
+      while (operation(operation).endedAt() == null) {
+        Sql.execute(client, "select pg_sleep(0.02), lo_create(0)");
+      }
+      assertWritesOn(client, target);
+      assertWritesOn(blocker, target);
+    }
+
+    // As after a restart of PgBouncer.
+    new SqlClient(first::console)
+        .execute("SET conffile = '" + first.file(old.name()) + "'", "RELOAD");
+    lab.await(
+        "the route is corrected",
+        () ->
+            lab.told("cluster.clients_routed").stream()
+                .anyMatch(it -> it.reason().contains("was routed to")));
+    try (Connection client = first.connect()) {
+      assertWritesOn(client, target);
+    }
+  }
+
+  @Test
+  void poolersDnsAndDriversFollowFailover() throws Exception {
+    LabNode old = lab.primary();
+    Map<String, String> addresses = new HashMap<>();
+    lab.cluster
+        .nodes()
+        .forEach(node -> addresses.put(node.name(), "127.0.1." + (addresses.size() + 1)));
+    try (Knot knot = new Knot(lab.directory);
+        Connection stale = first.connect()) {
+      declare(
+          Map.of(
+              "poolers",
+              List.of(first.form(true), second.form(true)),
+              "dns",
+              new DnsForm(
+                  "127.0.0.1",
+                  knot.port,
+                  "db.test",
+                  PRIMARY,
+                  REPLICAS,
+                  null,
+                  "failover",
+                  null,
+                  addresses,
+                  null,
+                  null,
+                  true)));
+      lab.await("the names are created", () -> knot.resolve(REPLICAS).size() == 2);
+      assertThat(knot.resolve(PRIMARY)).containsExactly(addresses.get(old.name()));
+      Dns dns =
+          new Dns(
+              new HostPort("127.0.0.1", knot.port),
+              "db.test",
+              PRIMARY,
+              REPLICAS,
+              5,
+              "failover",
+              "hmac-sha256",
+              addresses);
+      DnsZone staleInstance = new DnsZone(dns, Knot.SECRET);
+      DnsZone.Content before = staleInstance.read();
+      DnsZone.Marker marker = Objects.requireNonNull(before.marker());
+      staleInstance.testUpdate(marker, before.addresses());
+      assertThatThrownBy(() -> new DnsZone(dns, "d3Jvbmc=").read()).hasMessageContaining("BADSIG");
+
+      old.server().killHost();
+      lab.await("a new primary is published", () -> !lab.told("incident.published").isEmpty());
+      long published = lab.time.nanoTime();
+      LabNode next = lab.primary();
+      lab.await(
+          "the name follows", () -> knot.resolve(PRIMARY).contains(addresses.get(next.name())));
+      System.out.printf(
+          "DNS followed %d ms after publication%n", (lab.time.nanoTime() - published) / 1_000_000);
+
+      assertThatThrownBy(() -> staleInstance.replace(marker, marker, before.addresses()))
+          .hasMessageContaining("NXRRSET");
+      assertThat(knot.resolve(PRIMARY)).containsExactly(addresses.get(next.name()));
+      LabNode standby =
+          lab.standbys().stream().filter(it -> !it.equals(old)).findFirst().orElseThrow();
+      lab.await(
+          "the replicas follow",
+          () ->
+              knot.resolve(REPLICAS).equals(Collections.singleton(addresses.get(standby.name()))));
+      awaitRoutedTo(next);
+      assertThatThrownBy(() -> Sql.execute(stale, "select 1")).isInstanceOf(SQLException.class);
+      try (Connection client = first.connect()) {
+        assertWritesOn(client, next);
+      }
+
+      old.server().start();
+      lab.await(
+          "the former primary is fenced",
+          () ->
+              instance().view(FaultLab.CLUSTER).nodes().stream()
+                  .anyMatch(it -> it.state() == NodeState.FENCED));
+      assertDriversSkip(old, next);
+    }
+  }
+
+  /** The lease expires by itself here, as it does in production. */
+  @Test
+  @Tag("long")
+  void nextLeaderResumesPoolersOfKilledLeader() throws Exception {
+    LabNode old = lab.primary();
+    try (Connection one = first.connect();
+        Connection two = second.connect();
+        LeaderHandoverFixture handover = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
+      lab.pauseShortly(LocalLeaseState.TTL);
+      switchOver(lab.standbys().getFirst());
+      handover.dieWithoutHeir();
+      long killed = lab.time.nanoTime();
+      lab.await("both are paused", () -> poolers().stream().allMatch(PoolerStatus::paused));
+      instance().standsAside(false);
+      assertWritesOn(one, old);
+      assertWritesOn(two, old);
+      System.out.printf(
+          "Poolers resumed %d ms after the kill%n", (lab.time.nanoTime() - killed) / 1_000_000);
+    }
+  }
+
+  private void assertDriversSkip(LabNode fenced, LabNode primary) throws Exception {
+    Cluster cluster = instance().cluster(FaultLab.CLUSTER);
+    Cluster fencedFirst =
+        cluster.with(
+            cluster.nodes().stream()
+                .sorted(Comparator.comparing(it -> !it.name().equals(fenced.name())))
+                .toList());
+    Credentials login = lab.cluster.writer();
+    List<String> settings =
+        ConnectionSetting.of(fencedFirst, 9480).stream()
+            .map(
+                it -> it.text().replace("USER", login.user()).replace("DATABASE", login.database()))
+            .toList();
+    assertThat(portByLibpq(settings.getFirst())).isEqualTo(port(primary));
+    lab.await(
+        "target_session_attrs=primary reaches the fenced node",
+        () ->
+            portByLibpq(settings.getFirst().replace("read-write", "primary")).equals(port(fenced)));
+    try (Connection jdbc =
+        DriverManager.getConnection(settings.get(1), login.user(), login.password())) {
+      assertWritesOn(jdbc, primary);
+    }
+  }
+
+  private String portByLibpq(String uri) {
+    ProcessBuilder psql =
+        new ProcessBuilder("psql", "-XAtwc", "show port", uri)
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    psql.environment().put("PGPASSWORD", lab.cluster.writer().password());
+    try (InputStream output = psql.start().getInputStream()) {
+      return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void assertWritesOn(Connection client, LabNode node) throws SQLException {
+    String reached =
+        Sql.one(client, "select current_setting('port'), lo_create(0)", row -> row.getString(1));
+    assertThat(reached).isEqualTo(port(node));
+  }
+
+  private static String port(LabNode node) {
+    return String.valueOf(node.server().settings().port());
+  }
+
+  private void assertRefused(LabNode target, String reason) {
+    UUID id = switchOver(target);
+    lab.await("the operation has ended", () -> operation(id).endedAt() != null);
+    assertThat(operation(id).outcome()).contains(reason);
+    assertThat(operation(id).state()).isEqualTo(Operation.State.REFUSED);
+    lab.await(
+        "every own pause has ended",
+        () -> lab.room.texts("select pooler from pooler_route where paused <> '{}'").isEmpty());
+  }
+
+  private UUID switchOver(LabNode target) {
+    return instance()
+        .ordering()
+        .submit(
+            new OperationService.Request(
+                FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target.name(), List.of(), "test"),
+            Actor.person("admin"),
+            null);
+  }
+
+  private Operation operation(UUID id) {
+    return instance().ordering().operation(id).orElseThrow();
+  }
+
+  private void awaitRoutedTo(LabNode node) {
+    lab.await(
+        "both poolers lead to " + node.name(),
+        () ->
+            poolers().stream()
+                    .filter(it -> node.name().equals(it.routedTo()) && it.problems().isEmpty())
+                    .count()
+                == 2);
+  }
+
+  private List<PoolerStatus> poolers() {
+    return instance().clientPaths().poolers(instance().cluster(FaultLab.CLUSTER).id());
+  }
+
+  private LabInstance instance() {
+    return lab.seats().getFirst().observer();
+  }
+
+  private void declare(Map<String, Object> routing) {
+    lab.room.execute(
+        "update cluster set client_routing = ?::jsonb, version = version + 1",
+        new JsonMapper().valueToTree(routing).toString());
+    lab.refresh();
+  }
+}

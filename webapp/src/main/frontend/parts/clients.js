@@ -1,0 +1,57 @@
+// A cluster's poolers and DNS names in the topology, and the Connect panel.
+
+import { h, show } from "../lib/dom.js";
+import { badge } from "../lib/icons.js";
+import { ask } from "../lib/links.js";
+import { PAUSED } from "../lib/words.js";
+
+const POLL_MS = 2_000;
+const ROUTING = { word: "Routing", icon: "healthy", tone: "good" };
+const ATTENTION = { word: "Needs attention", icon: "warning", tone: "warning" };
+const CHECKING = { word: "Checking", icon: "empty", tone: "idle" };
+
+/** Returns a function to call with each new cluster definition. Only clusters with poolers or DNS names are polled. */
+export function clients(cluster, paths, panel) {
+  let timer;
+  let polled = false;
+  const again = () => {
+    clearTimeout(timer);
+    if (polled) timer = setTimeout(() => (document.hidden || document.body.classList.contains("frozen") ? again() : load()), POLL_MS);
+  };
+  const load = () =>
+    ask(`/clusters/${encodeURIComponent(cluster)}/clients`).then(({ poolers, dns, settings }) => {
+      show(paths, polled && poolers.map(pooler), polled && dns.map(name));
+      show(panel, settings.map(setting));
+    }, ({ message }) => show(polled ? paths : panel, h("p", { class: "quiet" }, message))).finally(again);
+  return (declared) => {
+    polled = Boolean(declared.poolers || declared.dns);
+    load();
+  };
+}
+
+function pooler({ address, databases, paused, active_clients: active, waiting_clients: waiting, routed_to: node, problems }) {
+  const counts = waiting === null ? "" : ` · ${active} active, ${waiting} waiting`;
+  return box(address, paused ? PAUSED : look(problems, node), `PgBouncer · ${databases.join(", ")}${node ? ` → ${node}` : ""}${counts}`, problems);
+}
+
+const name = ({ name: text, role, addresses, problems }) => box(text, look(problems, addresses.length), `DNS · ${role} → ${addresses.join(", ") || "unknown"}`, problems);
+
+const look = (problems, known) => (problems.length > 0 ? ATTENTION : known ? ROUTING : CHECKING);
+
+const box = (title, state, summary, problems) =>
+  h(
+    "div",
+    { class: `box edge-${state.tone}`, "data-key": title },
+    h("span", { class: "box-head" }, h("b", null, title), badge(state)),
+    h("span", { class: "quiet" }, summary),
+    problems.map(({ detail }) => h("span", null, detail)),
+  );
+
+const setting = ({ client, text, note }) =>
+  h(
+    "details",
+    { "data-key": client },
+    h("summary", null, client),
+    h("div", { class: "statement" }, h("code", null, text), h("button", { type: "button", class: "button", "data-do": "copy" }, "Copy")),
+    h("p", { class: "quiet" }, note),
+  );
