@@ -56,6 +56,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   @Test
   void quorumChangesAndFailoversExcludeEachOther() throws Exception {
+    control.execute("update cluster set version = 0, primary_node = '" + old.id().value() + "'");
     SynchronousQuorum quorum = new SynchronousQuorum(1, old.id(), 1, List.of("heir"), true);
     assertRefused(() -> ledger(second).recordQuorum(cluster(), quorum, first.token()));
     ledger(first).recordQuorum(cluster(), quorum, first.token());
