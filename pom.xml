@@ -79,7 +79,7 @@
     <excludedGroups>long</excludedGroups>
     <!-- Timeouts for one test (with a thread dump) and for all tests of a module. -->
     <test.limit>5 m</test.limit>
-    <tests.limit.seconds>3000</tests.limit.seconds>
+    <tests.limit.seconds>4500</tests.limit.seconds>
     <tests.again>1</tests.again>
     <!-- Whether modules leave their integration tests to modules/testing/module-tests. -->
     <its.apart>false</its.apart>
