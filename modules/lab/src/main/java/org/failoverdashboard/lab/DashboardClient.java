@@ -47,9 +47,9 @@ public final class DashboardClient {
   }
 
   /**
-   * Gets a document as the program likes it best: the inventory is a text of YAML.
+   * Gets a document as Failover Dashboard likes it best: the inventory is a text of YAML.
    *
-   * @throws LabException when the program does not answer or refuses
+   * @throws LabException when Failover Dashboard does not answer or refuses
    */
   public JsonNode get(String path) {
     return required("GET", path, exchange(request(path).GET()));
@@ -58,7 +58,7 @@ public final class DashboardClient {
   /**
    * Posts a YAML document.
    *
-   * @throws LabException when the program does not answer or refuses
+   * @throws LabException when Failover Dashboard does not answer or refuses
    */
   public JsonNode postYaml(String path, String yaml) {
     HttpRequest.Builder request =

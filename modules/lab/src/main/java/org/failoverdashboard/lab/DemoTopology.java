@@ -68,7 +68,7 @@ public final class DemoTopology {
     return new InventoryForm(regions, clusters.stream().map(DemoTopology::cluster).toList());
   }
 
-  /** The inventory as the YAML document that the program imports. */
+  /** The inventory as the YAML document that Failover Dashboard imports. */
   public static String yaml(InventoryForm inventory) {
     try {
       return YAML.writeValueAsString(inventory);

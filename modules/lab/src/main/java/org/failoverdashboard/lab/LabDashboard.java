@@ -39,7 +39,7 @@ public final class LabDashboard implements AutoCloseable {
    *
    * @param repository whose build is run
    * @param directory for everything, empty at the start
-   * @param environment of the program
+   * @param environment of Failover Dashboard
    */
   public record Options(
       Path repository,
@@ -52,7 +52,7 @@ public final class LabDashboard implements AutoCloseable {
     }
 
     /**
-     * The program as people run it, on ports that nobody has: for benchmarks.
+     * Failover Dashboard as people run it, on ports that nobody has: for benchmarks.
      *
      * @param variables of which {@code FAILOVER_TUNING} alone counts
      */
@@ -86,12 +86,12 @@ public final class LabDashboard implements AutoCloseable {
     this.client = DashboardClient.of(dashboardServer);
   }
 
-  /** Starts the program; it comes up in the background. */
+  /** Starts Failover Dashboard; it comes up in the background. */
   public static LabDashboard starting(Options options, Time time) {
     return new LabDashboard(options, time);
   }
 
-  /** All the steps: returns when the program shows every cluster as healthy. */
+  /** All the steps: returns when Failover Dashboard shows every cluster as healthy. */
   public static LabDashboard start(
       Options options, List<LabSpec> specs, UnaryOperator<InventoryForm> inventory, Time time) {
     LabDashboard started = starting(options, time);
@@ -128,14 +128,14 @@ public final class LabDashboard implements AutoCloseable {
     dashboardServer.awaitReady();
   }
 
-  /** Makes the program watch the lab's clusters. */
+  /** Makes Failover Dashboard watch the lab's clusters. */
   public void importInventory(UnaryOperator<InventoryForm> change) {
     InventoryForm inventory = change.apply(DemoTopology.inventory(lab().clusters()));
     client.postYaml("/api/v1/inventory/import?dry_run=false", DemoTopology.yaml(inventory));
   }
 
   /**
-   * Returns when the program says that every cluster has a primary and all standbys stream.
+   * Returns when Failover Dashboard says that every cluster has a primary and all standbys stream.
    *
    * @throws LabException with what it says instead, when that takes too long
    */
@@ -152,7 +152,7 @@ public final class LabDashboard implements AutoCloseable {
     }
   }
 
-  /** What the program says of the cluster now; a missing node when it does not know it. */
+  /** What Failover Dashboard says of the cluster now; a missing node when it does not know it. */
   public JsonNode status(LabCluster cluster) {
     for (JsonNode known : client.get("/api/v1/status").path("clusters")) {
       if (known.path("name").asText().equals(cluster.name())) {

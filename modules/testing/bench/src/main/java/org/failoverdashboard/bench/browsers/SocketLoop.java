@@ -19,8 +19,9 @@ final class SocketLoop implements AutoCloseable {
   private static final int BUFFER = 1 << 18;
 
   /**
-   * A browser is another machine. Here the program would pay for waking this thread with each frame
-   * that it sends; so what comes within a moment is read together, and counts as received then.
+   * A browser is another machine. Here Failover Dashboard would pay for waking this thread with
+   * each frame that it sends; so what comes within a moment is read together, and counts as
+   * received then.
    */
   private static final Duration MOMENT = Duration.ofMillis(1);
 

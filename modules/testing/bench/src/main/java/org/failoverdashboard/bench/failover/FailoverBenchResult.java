@@ -34,8 +34,8 @@ public record FailoverBenchResult(
    * What one failover took, in ms.
    *
    * @param rtoMs from the last commit acknowledged before the blow to the first one after it
-   * @param detectMs from the blow until the program had confirmed that the primary is dead; NaN for
-   *     a switchover
+   * @param detectMs from the blow until Failover Dashboard had confirmed that the primary is dead;
+   *     NaN for a switchover
    * @param promoteMs from there until a standby had left recovery; NaN for a switchover
    * @param lostRows acknowledged rows, to whatever client, that the new primary does not have
    * @param lateCommits what the old primary acknowledged after the new one had acknowledged its

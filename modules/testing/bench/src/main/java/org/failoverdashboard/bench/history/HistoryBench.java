@@ -154,8 +154,8 @@ public final class HistoryBench {
   }
 
   /**
-   * The smallest pool: hands out the same connection again and again, as the program's pool does in
-   * effect; opening one would take longer than what is measured. Used by one thread.
+   * The smallest pool: hands out the same connection again and again, as Failover Dashboard's pool
+   * does in effect; opening one would take longer than what is measured. Used by one thread.
    */
   private static final class OneConnection {
     private final DataSource source;

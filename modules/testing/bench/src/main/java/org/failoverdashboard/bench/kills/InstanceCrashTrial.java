@@ -137,7 +137,7 @@ public final class InstanceCrashTrial {
     }
   }
 
-  /** Something that notes can be added to, from before the program looks. */
+  /** Something that notes can be added to, from before Failover Dashboard looks. */
   private UUID incident() throws SQLException {
     IdGenerator idGenerator = new UuidV7(commandContext.time(), random.split());
     UUID incident = idGenerator.next();

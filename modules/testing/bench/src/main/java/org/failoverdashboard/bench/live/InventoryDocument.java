@@ -14,7 +14,9 @@ final class InventoryDocument {
 
   private InventoryDocument() {}
 
-  /** Everything about all nodes as the document that the program imports: JSON is YAML, too. */
+  /**
+   * Everything about all nodes as the document that Failover Dashboard imports: JSON is YAML, too.
+   */
   static Map<String, Object> of(NodeServers servers, int nodes, int probeIntervalMs) {
     List<Object> regions = new ArrayList<>();
     List<Object> clusters = new ArrayList<>();

@@ -17,7 +17,7 @@ final class Measurements {
    * The result as it is written.
    *
    * @param regions each with one node
-   * @param cores of the machine, which the load shares with the program
+   * @param cores of the machine, which the load shares with Failover Dashboard
    */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   record Result(int regions, int cores, List<Figure> figures) {}

@@ -61,7 +61,7 @@ final class MetricsScraper {
     }
   }
 
-  /** The program signed its certificate itself a minute ago, on this machine. */
+  /** Failover Dashboard signed its certificate itself a minute ago, on this machine. */
   private static SSLContext trustingAnybody() throws GeneralSecurityException {
     X509TrustManager anybody =
         new X509TrustManager() {

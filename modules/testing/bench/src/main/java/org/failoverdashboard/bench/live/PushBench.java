@@ -10,7 +10,7 @@ import org.failoverdashboard.embedded.DashboardServer;
 final class PushBench {
   private static final double P99_MS = 40;
 
-  /** So long the program goes on compiling what it does here. */
+  /** So long Failover Dashboard goes on compiling what it does here. */
   private static final Duration WARM_UP = Duration.ofSeconds(150);
 
   private static final double MANY_P99_MS = 250;

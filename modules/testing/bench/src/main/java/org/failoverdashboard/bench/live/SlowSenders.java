@@ -71,7 +71,7 @@ final class SlowSenders implements AutoCloseable {
     }
   }
 
-  /** False where the program has ended the connection. */
+  /** False where Failover Dashboard has ended the connection. */
   private static boolean sent(SocketChannel channel) {
     try {
       if (channel.isOpen() && channel.read(ByteBuffer.allocate(1_024)) >= 0) {
@@ -85,7 +85,7 @@ final class SlowSenders implements AutoCloseable {
     return false;
   }
 
-  /** How many of them the program had ended when they were last looked at. */
+  /** How many of them Failover Dashboard had ended when they were last looked at. */
   int ended() {
     return ended;
   }

@@ -19,12 +19,12 @@ final class StalledBrowserBench {
   private static final double P99_MS = 40;
 
   /**
-   * In bytes: small, so that what the program sends stays with the program soon, and as long as a
-   * packet of the loopback interface, without which TCP would wait for timers.
+   * In bytes: small, so that what Failover Dashboard sends stays with Failover Dashboard soon, and
+   * as long as a packet of the loopback interface, without which TCP would wait for timers.
    */
   private static final int RECEIVE_BUFFER = 65_536;
 
-  /** So long the program is busy with what it sent to a thousand that came together. */
+  /** So long Failover Dashboard is busy with what it sent to a thousand that came together. */
   private static final Duration WARM_UP = Duration.ofSeconds(40);
 
   private static final Duration CATCH_UP = Duration.ofSeconds(4);

@@ -110,7 +110,7 @@ public final class StartBench {
   }
 
   /**
-   * @param seconds from the command until it said that the program is ready
+   * @param seconds from the command until it said that Failover Dashboard is ready
    */
   private record Started(ChildProcess launcher, double seconds) {
     long liberty() {

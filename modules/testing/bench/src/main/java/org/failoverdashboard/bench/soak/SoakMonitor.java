@@ -31,7 +31,7 @@ final class SoakMonitor {
     this.termsBefore = terms();
   }
 
-  /** Watches for so long, while now and then something stops the program. */
+  /** Watches for so long, while now and then something stops Failover Dashboard. */
   void during(Duration length, PauseInjector pauseInjector) {
     long end = time.nanoTime() + length.toNanos();
     long nextHiccup = time.nanoTime() + pauseInjector.nextCalm().toNanos();
@@ -50,7 +50,10 @@ final class SoakMonitor {
     }
   }
 
-  /** How often the program said of a cluster that it was neither healthy nor degraded, by kind. */
+  /**
+   * How often Failover Dashboard said of a cluster that it was neither healthy nor degraded, by
+   * kind.
+   */
   Map<String, Integer> suspicions() {
     return Map.copyOf(suspicions);
   }

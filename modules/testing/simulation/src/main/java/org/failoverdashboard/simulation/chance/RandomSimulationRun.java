@@ -41,7 +41,7 @@ public final class RandomSimulationRun {
     return run(seed, DisabledSafeguard.NONE);
   }
 
-  /** Runs the world of that seed with a guard of the program missing. */
+  /** Runs the world of that seed with a guard of Failover Dashboard missing. */
   public static SimulationStats run(long seed, DisabledSafeguard disabledSafeguard) {
     return new RandomSimulationRun(seed, disabledSafeguard).run();
   }
@@ -149,7 +149,7 @@ public final class RandomSimulationRun {
     }
   }
 
-  /** In one world of three somebody orders something, whatever else happens. */
+  /** In one world of three an operator requests something, whatever else happens. */
   private void order(SimulationRun simulationRun, Fault.Draw draw) {
     SplittableRandom orders = new SplittableRandom(seed ^ 0x0de5);
     if (orders.nextInt(3) > 0) {

@@ -62,7 +62,7 @@ public final class Fiber {
   }
 
   /**
-   * Waits until somebody wakes it with the ticket given.
+   * Waits until another fiber wakes it with the ticket given.
    *
    * @throws Killed when its process was killed meanwhile
    */

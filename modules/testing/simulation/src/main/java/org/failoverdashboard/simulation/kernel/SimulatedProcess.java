@@ -128,7 +128,7 @@ public final class SimulatedProcess {
 
   /**
    * The clocks of a process: a monotonic one that begins anywhere, and a wall clock that jumps when
-   * somebody sets it.
+   * an operator sets it.
    */
   public static final class ProcessTime implements Time {
     private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
@@ -148,7 +148,7 @@ public final class SimulatedProcess {
       this.wallOffset = Duration.ofMillis(scheduler.random().nextLong(-500, 500));
     }
 
-    /** Somebody sets the wall clock. */
+    /** An operator sets the wall clock. */
     public void jump(Duration by) {
       wallOffset = wallOffset.plus(by);
     }

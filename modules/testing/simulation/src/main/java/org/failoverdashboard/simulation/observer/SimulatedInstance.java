@@ -69,7 +69,7 @@ public final class SimulatedInstance {
   private final Set<NodeId> monitored = new HashSet<>();
 
   /**
-   * @param run how many runs of the program there were on that host, this one included
+   * @param run how many runs of Failover Dashboard there were on that host, this one included
    */
   public SimulatedInstance(SimulatedProcess process, int run, InstanceEnvironment around) {
     String holder = process.name() + "#" + run;

@@ -177,7 +177,7 @@ public final class SimulatedServer {
 
   // ---- what arrives over the network
 
-  /** Somebody connects; the answer is the server's present life. */
+  /** A client connects; the answer is the server's present life. */
   void connect(Consumer<Reply<Integer>> reply) {
     switch (life) {
       case DARK -> {}
@@ -348,7 +348,7 @@ public final class SimulatedServer {
     sessions.clear();
   }
 
-  // ---- what the server does by itself and at somebody's word
+  // ---- what the server does by itself and at an operator's word
 
   /** What a server does every now and then. */
   public void tick() {
@@ -463,7 +463,7 @@ public final class SimulatedServer {
   }
 
   /**
-   * On its host somebody restores it to an older state, and has it take writes: it opens a later
+   * On its host an operator restores it to an older state, and has it take writes: it opens a later
    * timeline (PostgreSQL manual, 26.3.6).
    *
    * @param rows how many it lacks then
@@ -479,7 +479,7 @@ public final class SimulatedServer {
     start(Duration.ofMillis(300));
   }
 
-  /** On its host somebody makes it a new copy of that server, and starts it as its standby. */
+  /** On its host an operator makes it a new copy of that server, and starts it as its standby. */
   public void copyOf(SimulatedServer primary) {
     kill();
     wal.replaceBy(primary.wal);
@@ -490,7 +490,7 @@ public final class SimulatedServer {
     start(Duration.ofMillis(300));
   }
 
-  /** On its host somebody makes a standby of it that streams from nobody; its history stays. */
+  /** On its host an operator makes a standby of it that streams from nobody; its history stays. */
   public void restartAsStandby() {
     kill();
     standby = true;

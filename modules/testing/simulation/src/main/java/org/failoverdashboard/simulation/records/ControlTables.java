@@ -92,7 +92,7 @@ public final class ControlTables {
     row(changed.id()).change(changed);
   }
 
-  /** Somebody orders something. */
+  /** An operator requests something. */
   public void order(PendingOperation ordered) {
     orders.add(new Order(ordered, now() + EXPIRES.toNanos()));
   }

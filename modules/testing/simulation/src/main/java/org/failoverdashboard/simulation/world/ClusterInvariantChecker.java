@@ -34,7 +34,7 @@ final class ClusterInvariantChecker {
   private final Ground ground;
   private final List<Acknowledged> acknowledged = new ArrayList<>();
 
-  /** Those that somebody restored to an older state, and has take writes of another history. */
+  /** Those that an operator restored to an older state, and has take writes of another history. */
   private final Set<SimulatedServer> restored = new HashSet<>();
 
   private SimulatedServer head;
@@ -244,7 +244,7 @@ final class ClusterInvariantChecker {
     restored.add(server);
   }
 
-  /** On its host somebody begins to make it a standby. */
+  /** On its host an operator begins to make it a standby. */
   void rejoins(SimulatedServer server) {
     untouched(server.name() + " is made a standby");
     restored.remove(server);

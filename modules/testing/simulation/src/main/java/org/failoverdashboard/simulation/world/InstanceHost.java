@@ -32,7 +32,7 @@ public final class InstanceHost {
     return host;
   }
 
-  /** The run of the program there; the last one when it has crashed. */
+  /** The run of Failover Dashboard there; the last one when it has crashed. */
   public SimulatedInstance observer() {
     SimulatedInstance now = simulatedInstance;
     if (now == null) {

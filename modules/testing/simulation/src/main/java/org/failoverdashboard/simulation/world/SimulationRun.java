@@ -70,7 +70,7 @@ public final class SimulationRun
   private boolean ordering;
 
   /**
-   * @param disabledSafeguard a guard of the program that is missing there
+   * @param disabledSafeguard a guard of Failover Dashboard that is missing there
    */
   public SimulationRun(SimulationRunSpec spec, DisabledSafeguard disabledSafeguard) {
     this.scheduler = new Scheduler(new SplittableRandom(spec.seed()));
@@ -233,7 +233,7 @@ public final class SimulationRun
     fault("the control database forgets the failovers that run", tables::forgetRunning);
   }
 
-  /** Somebody promotes a standby without asking the program. */
+  /** An operator promotes a standby without asking Failover Dashboard. */
   public void promoteByHand(String node) {
     fault(
         node,
@@ -245,7 +245,7 @@ public final class SimulationRun
         });
   }
 
-  /** Somebody restores a standby to an older state, and has it take writes. */
+  /** An operator restores a standby to an older state, and has it take writes. */
   public void restore(String node, int rows) {
     booksOf(node).restored(server(node));
     fault(node, "restored without its last " + rows + " rows:", () -> server(node).restore(rows));
@@ -277,7 +277,9 @@ public final class SimulationRun
     };
   }
 
-  /** Somebody promotes a standby without asking the program, and makes it a standby again. */
+  /**
+   * An operator promotes a standby without asking Failover Dashboard, and makes it a standby again.
+   */
   public void forkByHand(String node) {
     promoteByHand(node);
     run(Duration.ofSeconds(1));
@@ -285,7 +287,7 @@ public final class SimulationRun
   }
 
   /**
-   * Somebody orders that the primary be switched over.
+   * An operator requests that the primary be switched over.
    *
    * @param target null for the best one
    */
@@ -294,7 +296,7 @@ public final class SimulationRun
   }
 
   /**
-   * Somebody orders a failover, and takes upon them what it lifts.
+   * An operator requests a failover, and takes upon them what it lifts.
    *
    * @param target null for the best one
    */
