@@ -62,7 +62,8 @@ final class LdapTlsTest {
   void aCertificateByAnotherAuthorityIsNone(LdapTlsMode ldapTlsMode) {
     try (CompanyDirectory company =
         CompanyDirectory.start(authority.sign("foreign-" + ldapTlsMode, "dns:localhost"))) {
-      refused(company, ldapTlsMode, another, "PKIX path");
+      // The LDAP SDK reports either text, depending on which of its threads runs the handshake.
+      refused(company, ldapTlsMode, another, "PKIX path|peer not authenticated");
     }
   }
 
@@ -97,7 +98,7 @@ final class LdapTlsTest {
             directory(company.settings(ldapTlsMode), trusted)
                 .byPassword("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(LDAPException.class)
-        .hasMessageContaining(why);
+        .hasMessageFindingMatch(why);
     assertThat(company.asked()).isEmpty();
   }
 
