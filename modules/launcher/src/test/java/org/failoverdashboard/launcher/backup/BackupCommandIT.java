@@ -340,7 +340,11 @@ class BackupCommandIT {
     assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
     assertThat(texts(restored, "select name from cluster where paused")).containsExactly("legacy");
     assertThat(texts(restored, "select type from event order by position offset " + of.events()))
-        .containsExactly("system.restored");
+        // The later fixture has a scheduled switchover, which a restore cancels.
+        .isEqualTo(
+            release.equals("87f18fa")
+                ? List.of("system.restored")
+                : List.of("system.restored", "order.abandoned"));
   }
 
   /** The first release that took backups had the tables of version 80. */
