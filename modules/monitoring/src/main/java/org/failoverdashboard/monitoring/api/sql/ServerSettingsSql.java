@@ -151,7 +151,7 @@ public final class ServerSettingsSql {
   private static String overridden(String name) {
     return """
     exists (select from pg_show_all_settings()
-            where name = '%s' and source in ('global', 'database', 'user', 'database user'))\
+            where name = '%s' and source in ('global', 'database', 'user', 'database user', 'session'))\
     """
         .formatted(name);
   }
