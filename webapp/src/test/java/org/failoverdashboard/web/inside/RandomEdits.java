@@ -108,7 +108,7 @@ final class RandomEdits {
   }
 
   private NodeForm node(String cluster, String name) {
-    String host = "192.0.2." + (10 * (1 + cluster.charAt(1) - '0') + name.charAt(1) - '0');
+    String host = "127.0.2." + (10 * (1 + cluster.charAt(1) - '0') + name.charAt(1) - '0');
     boolean stored = random.nextBoolean();
     return new NodeForm(
         name,
