@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param paused whether Patroni is in maintenance mode and does not fail over automatically
  * @param silence why the Patroni API did not respond; null if it did
+ * @param denial why the API denies changes from this instance; null if it is not known to
  */
-public record PatroniCluster(boolean paused, List<Member> members, @Nullable String silence) {
+public record PatroniCluster(
+    boolean paused, List<Member> members, @Nullable String silence, @Nullable String denial) {
   private static final Set<String> LEADERS = Set.of("leader", "standby_leader");
 
   /**
@@ -68,6 +70,10 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
 
   public PatroniCluster {
     members = List.copyOf(members);
+  }
+
+  public PatroniCluster(boolean paused, List<Member> members, @Nullable String silence) {
+    this(paused, members, silence, null);
   }
 
   public static PatroniCluster unresponsive(String why) {

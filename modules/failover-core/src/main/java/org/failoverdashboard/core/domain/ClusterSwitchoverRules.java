@@ -51,6 +51,9 @@ public final class ClusterSwitchoverRules {
         return Optional.of(
             "the Patroni API of " + name() + " is not responding: " + says.silence());
       }
+      if (says.denial() != null) {
+        return Optional.of("the Patroni API of " + name() + " denies changes: " + says.denial());
+      }
       return says.paused() || seen.cluster().paused()
           ? Optional.of(name() + " is paused; resume it first")
           : Optional.empty();
@@ -143,9 +146,10 @@ public final class ClusterSwitchoverRules {
   }
 
   /**
-   * Whether the standby cluster has all WAL of the main cluster. The former primary was stopped
-   * without a checkpoint, so it accepts connections only after replaying all its WAL
-   * (xlogrecovery.c, {@code CheckRecoveryConsistency}). The position that it then reports is final.
+   * Whether the standby cluster has all WAL of the main cluster. Patroni 4.1 stops the former
+   * primary with a shutdown checkpoint, which is its last record. Earlier versions stop it without
+   * one, so it accepts connections only after replaying all its WAL (xlogrecovery.c, {@code
+   * CheckRecoveryConsistency}). Either way, the position that it then reports is final.
    */
   public static boolean hasAllWal(
       ClusterObservations main, NodeId leader, ClusterObservations standby) {
@@ -158,6 +162,34 @@ public final class ClusterSwitchoverRules {
             .filter(state -> state.timeline() == end.timeline())
             .filter(state -> state.position().compareTo(end.position()) >= 0)
             .isPresent();
+  }
+
+  /**
+   * Whether no other node of the demoted cluster has commits that its former primary lacks. Patroni
+   * 4.1 can release the leader key during the shutdown ({@code demote} in {@code patroni/ha.py}).
+   * Another member then becomes the standby leader without leaving recovery.
+   */
+  public static boolean wasLastWriter(Side main, NodeId formerPrimary) {
+    if (main.leadingNode().filter(node -> node.id().equals(formerPrimary)).isPresent()) {
+      return true;
+    }
+    ServerState end =
+        main.seen().node(formerPrimary).flatMap(NodeObservations::current).orElse(null);
+    return end != null
+        && main.says().standbyCluster()
+        && main.leader().isPresent()
+        && main.seen().nodes().stream()
+            .flatMap(node -> node.current().stream())
+            .allMatch(state ->
+                state.inRecovery()
+                    && state.timeline() <= end.timeline()
+                    && state.position().compareTo(end.position()) <= 0);
+  }
+
+  /** Whether Patroni chose another primary before the cluster was demoted. */
+  public static boolean hasOtherPrimary(Side main, NodeId primary) {
+    return !main.says().standbyCluster()
+        && main.leadingNode().filter(node -> !node.id().equals(primary)).isPresent();
   }
 
   /** Returns a node that is out of recovery, even if it is read-only. */

@@ -179,7 +179,7 @@ public final class PatroniRules {
           new Refusal(
               "takes-writes", "the primary accepts writes; use a switchover, which loses no data"));
     }
-    return unresponsive(patroni)
+    return unavailable(patroni)
         .or(() ->
             named == null
                 ? Optional.of(new Refusal("Patroni requires a target node for a manual failover"))
@@ -191,7 +191,7 @@ public final class PatroniRules {
       return Optional.of(
           new Refusal("primary-not-well", "Patroni reports no leader; use a failover instead"));
     }
-    return unresponsive(patroni)
+    return unavailable(patroni)
         .or(() ->
             named == null && patroni.paused()
                 ? Optional.of(
@@ -200,10 +200,13 @@ public final class PatroniRules {
         .or(() -> notSynchronous(named, patroni));
   }
 
-  private static Optional<Refusal> unresponsive(PatroniCluster patroni) {
+  private static Optional<Refusal> unavailable(PatroniCluster patroni) {
     return Optional.ofNullable(patroni.silence())
         .map(why ->
-            new Refusal("Patroni manages this cluster, but its API is not responding: " + why));
+            new Refusal("Patroni manages this cluster, but its API is not responding: " + why))
+        .or(() ->
+            Optional.ofNullable(patroni.denial())
+                .map(why -> new Refusal("the Patroni API denies changes: " + why)));
   }
 
   /** In synchronous mode, Patroni switches over only to a synchronous standby. */

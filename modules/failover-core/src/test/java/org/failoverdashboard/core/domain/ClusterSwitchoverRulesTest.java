@@ -54,6 +54,10 @@ class ClusterSwitchoverRulesTest {
         with(MAIN, STANDBY, null),
         with(silent, STANDBY, "timed out"),
         with(MAIN, silent, "timed out"),
+        with(
+            MAIN,
+            new PatroniCluster(false, STANDBY.members(), null, "Access is denied"),
+            "denies changes: Access is denied"),
         with(MAIN, patroni("delta", "standby_leader", true), "is paused"),
         with(MAIN, patroni("delta", "leader", false), "must be a main cluster"),
         with(patroni("alpha", "standby_leader", false), STANDBY, "must be a main cluster"),

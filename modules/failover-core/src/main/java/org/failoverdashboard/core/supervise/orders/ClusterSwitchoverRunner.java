@@ -200,11 +200,16 @@ final class ClusterSwitchoverRunner {
       }
     }
 
-    private void next(boolean reached, Step next, String otherwise, Duration limit) {
+    private void next(boolean reached, Step next, String otherwise, Duration limit)
+        throws InterruptedException {
       at = at.at(reached ? next : Step.BACK);
       givenUp =
-          "%s %s within %d s"
-              .formatted(seen(standby).cluster().name(), otherwise, limit.toSeconds());
+          !reached && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), at.leader())
+              ? "Patroni changed the primary of "
+                  + seen(main).cluster().name()
+                  + " during the switchover"
+              : "%s %s within %d s"
+                  .formatted(seen(standby).cluster().name(), otherwise, limit.toSeconds());
     }
 
     private ClusterObservations seen(ClusterId cluster) {
@@ -220,6 +225,11 @@ final class ClusterSwitchoverRunner {
           .leader(cluster)
           .filter(node -> node.id().equals(at.leader()))
           .isPresent();
+    }
+
+    private Side mainSide() throws InterruptedException {
+      PatroniCluster status = supervisorContext.patroni().status(seen(main).cluster());
+      return new Side(seen(main), status);
     }
 
     private List<Node> leaderFirst() throws InterruptedException {
@@ -241,7 +251,7 @@ final class ClusterSwitchoverRunner {
             Map.of("node", old.node().name()));
       }
       return ClusterSwitchoverRules.hasAllWal(seen(main), at.leader(), promotionTarget())
-          && stillLeads();
+          && ClusterSwitchoverRules.wasLastWriter(mainSide(), at.leader());
     }
 
     /**
@@ -337,9 +347,15 @@ final class ClusterSwitchoverRunner {
       }
     }
 
-    /** Returns whether the other cluster was made writable during an interruption. */
-    private boolean isOverruled() {
-      return writer(at.step() == Step.PROMOTED ? main : standby) != null;
+    /**
+     * Returns whether the other cluster was made writable during an interruption, or the primary to
+     * demote was replaced. Its successor may still be in recovery, and would then look like a
+     * standby leader.
+     */
+    private boolean isOverruled() throws InterruptedException {
+      return writer(at.step() == Step.PROMOTED ? main : standby) != null
+          || (at.step() == Step.DEMOTED
+              && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), at.leader()));
     }
 
     private @Nullable Node writer(ClusterId cluster) {

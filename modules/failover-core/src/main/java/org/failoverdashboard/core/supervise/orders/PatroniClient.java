@@ -35,8 +35,19 @@ public interface PatroniClient {
    *
    * @param begun false if Patroni refused and changed nothing
    * @param words Patroni's message
+   * @param pending whether the primary can still change, so that only the servers show the result
    */
-  record PatroniResponse(boolean done, boolean begun, String words) {}
+  record PatroniResponse(boolean done, boolean begun, String words, boolean pending) {
+    /** Creates a final response. */
+    public PatroniResponse(boolean done, boolean begun, String words) {
+      this(done, begun, words, false);
+    }
+
+    /** Creates the response to a request that may still be running. */
+    public static PatroniResponse inProgress(String words) {
+      return new PatroniResponse(false, true, words, true);
+    }
+  }
 
   /** Returns whether a Patroni API is configured for the cluster. */
   boolean manages(ClusterId cluster);

@@ -232,10 +232,12 @@ public final class PatroniOperationRunner {
       ProgressTracker progressTracker,
       PatroniResponse patroniResponse,
       long token) {
-    String words = "Patroni: " + patroniResponse.words();
+    String words =
+        "Patroni: "
+            + patroniResponse.words()
+            + (patroniResponse.pending() ? "; " + progressTracker.observedResult() : "");
     DecisionOutcome outcome =
-        patroniResponse.done()
-                || (patroniResponse.begun() && progressTracker.led(decision.subject()))
+        progressTracker.succeeded(patroniResponse, decision.subject())
             ? decision.outcome()
             : patroniResponse.begun() ? DecisionOutcome.NOTHING : DecisionOutcome.REFUSE;
     progressTracker.end(words);
@@ -286,9 +288,19 @@ public final class PatroniOperationRunner {
      *
      * @param to null for any node
      */
-    boolean led(@Nullable NodeId to) {
+    boolean succeeded(PatroniResponse response, @Nullable NodeId to) {
       Node next = newPrimary;
-      return next != null && (to == null || to.equals(next.id()));
+      return next == null
+          ? response.done()
+          : response.begun() && (to == null || to.equals(next.id()));
+    }
+
+    String observedResult() {
+      Node next = newPrimary;
+      return next != null
+          ? next.name() + " now accepts writes"
+          : "no new primary was seen within %d s; the request may still take effect, so check the cluster before you repeat it"
+              .formatted(LONGEST.toSeconds());
     }
 
     PatroniResponse follow(AtomicReference<@Nullable PatroniResponse> awaited)
@@ -299,14 +311,17 @@ public final class PatroniOperationRunner {
         state.observed().ifPresent(this::update);
         PatroniResponse patroniResponse = awaited.get();
         long now = supervisorContext.time().nanoTime();
-        if (patroniResponse != null) {
+        if (now - begunNanos > LONGEST.toNanos()) {
+          return patroniResponse != null
+              ? patroniResponse
+              : PatroniResponse.inProgress("no response to the request");
+        }
+        if (patroniResponse != null && (!patroniResponse.pending() || newPrimary != null)) {
           answeredNanos = answeredNanos == 0 ? now : answeredNanos;
           boolean over = settled || (!patroniResponse.done() && newPrimary == null);
           if (over || now - answeredNanos > SETTLING.toNanos()) {
             return patroniResponse;
           }
-        } else if (now - begunNanos > LONGEST.toNanos()) {
-          return new PatroniResponse(false, true, "no response to the request");
         }
         supervisorContext.time().sleep(POLL_INTERVAL);
       }

@@ -191,15 +191,72 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(room.events).isEmpty();
   }
 
-  /** That one may have acknowledged what alpha never had. */
+  /** The promoted node may have acknowledged commits that alpha never had. */
   @ParameterizedTest
   @ValueSource(strings = {AIM, DEMOTE})
-  void stopsWhenTheMainClustersLeaderChanges(String last) throws InterruptedException {
-    upon.put(last, () -> mainLeader = "beta");
+  void stopsWhenAnotherNodeWasPromoted(String last) throws InterruptedException {
+    upon.put(
+        last,
+        () -> {
+          mainLeader = "beta";
+          room.seen.streams("beta", 1050, 2, "delta");
+        });
 
     carryOut(null);
 
     assertThat(told).endsWith(last, BACK, AS_BEFORE);
+  }
+
+  @Test
+  void continuesWhenAReplicaBecomesTheStandbyLeader() throws InterruptedException {
+    upon.put(
+        DEMOTE,
+        () -> {
+          mainLeader = "beta";
+          room.seen.receivesNothing("beta", 1100);
+        });
+
+    carryOut(null);
+
+    assertThat(told).containsExactly(AIM, DEMOTE, PROMOTE, RELEASE);
+  }
+
+  @Test
+  void rollsBackWhenTheNewStandbyLeaderCannotBeProbed() throws InterruptedException {
+    upon.put(
+        DEMOTE,
+        () -> {
+          mainLeader = "beta";
+          room.seen.refuses("beta");
+        });
+
+    carryOut(null);
+
+    assertThat(told).containsExactly(AIM, DEMOTE, BACK, AS_BEFORE);
+  }
+
+  @Test
+  void rollsBackWhenANodeHasMoreWalThanTheFormerPrimary() throws InterruptedException {
+    upon.put(
+        DEMOTE,
+        () -> {
+          mainLeader = "beta";
+          room.seen.receivesNothing("gamma", 1101);
+        });
+
+    carryOut(null);
+
+    assertThat(told).containsExactly(AIM, DEMOTE, BACK, AS_BEFORE);
+  }
+
+  @Test
+  void doesNotDemoteWhilePatroniPromotesAnotherNode() throws InterruptedException {
+    mainLeader = "beta";
+
+    carryOut(Step.DEMOTED);
+
+    assertThat(told).containsExactly(BACK, AS_BEFORE);
+    assertThat(room.events.getLast().reason()).contains("Patroni changed the primary");
   }
 
   @Test

@@ -294,8 +294,48 @@ class PatroniOperationRunnerTest implements PatroniClient {
   }
 
   @Test
-  void unansweredRequestFailsIfAnotherNodeIsPromoted() throws InterruptedException {
-    patroniResponse = new PatroniResponse(false, true, "no answer within 90 s");
+  void keepsMonitoringWhileTheStatusIsUnknown() throws InterruptedException {
+    patroniResponse = PatroniResponse.inProgress("Switchover status unknown");
+    time.after(
+        100,
+        () -> {
+          betaLeads();
+          room.seen.refuses("alpha");
+        });
+    time.after(110, this::betaLeads);
+
+    order(PendingOperation.Kind.SWITCHOVER);
+
+    assertThat(asked).hasSize(1);
+    assertThat(room.records.log).containsSubsequence("adopt", "carry out patroni");
+    assertThat(told("incident.streaming_again")).containsEntry("missing", List.of());
+  }
+
+  @Test
+  void warnsWhenTheStatusStaysUnknown() throws InterruptedException {
+    patroniResponse = PatroniResponse.inProgress("Switchover status unknown");
+
+    order(PendingOperation.Kind.SWITCHOVER);
+
+    assertThat(time.waited().toSeconds()).isEqualTo(180);
+    assertThat(room.records.log).contains("refuse patroni");
+    assertThat(room.events.getLast().reason()).contains("may still take effect");
+  }
+
+  @Test
+  void refusesWhenTheApiDeniesChanges() throws InterruptedException {
+    says = new PatroniCluster(false, says.members(), null, "client certificate required");
+
+    order(PendingOperation.Kind.SWITCHOVER);
+
+    assertThat(asked).isEmpty();
+    assertThat(room.events.getLast().reason()).contains("client certificate required");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void failsIfAnotherNodeIsPromoted(boolean reportedAsDone) throws InterruptedException {
+    patroniResponse = new PatroniResponse(reportedAsDone, true, "any message");
     onOrder =
         () ->
             room.seen =

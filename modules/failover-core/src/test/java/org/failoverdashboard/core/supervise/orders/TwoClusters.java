@@ -61,6 +61,7 @@ abstract class TwoClusters implements PatroniClient {
   boolean late;
   String mainLeader = "alpha";
   boolean mainSilent;
+  private boolean mainDemoted;
   final ScriptedClock time = new ScriptedClock(room);
 
   /** What is otherwise than usual once Patroni was told that. */
@@ -84,7 +85,7 @@ abstract class TwoClusters implements PatroniClient {
   public PatroniCluster status(Cluster cluster) {
     boolean away = isWest(cluster);
     String leader = away ? "delta" : mainLeader;
-    String role = away ? "standby_leader" : "leader";
+    String role = away || mainDemoted ? "standby_leader" : "leader";
     return new PatroniCluster(
         paused && away, List.of(new Member(leader, role, "running", null, false)), null);
   }
@@ -125,6 +126,7 @@ abstract class TwoClusters implements PatroniClient {
     switch (what) {
       case AIM -> west.streams("delta", 1000, 1, "alpha");
       case DEMOTE, DEMOTE_TO_BOTH -> {
+        mainDemoted = true;
         room.seen.receivesNothing("alpha", 1100);
         west.streams("delta", received ? 1100 : 1000, 1, "alpha");
       }

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
@@ -63,6 +64,10 @@ public final class PatroniRestClient implements PatroniClient {
 
   /** With this status or higher, the operation may have started. */
   private static final int BROKEN = 500;
+
+  /** After these messages, Patroni no longer works on the request. */
+  private static final Set<String> FAILURES =
+      Set.of("Switchover failed", "Failover failed", "failed to write failover key into DCS");
 
   private static final int LONGEST_ANSWER = 1_000_000;
   private static final int LONGEST_WORDS = 300;
@@ -190,13 +195,23 @@ public final class PatroniRestClient implements PatroniClient {
     return answer(send(cluster, nodes, "PATCH", CONFIG, config, QUESTION));
   }
 
+  /**
+   * Patroni responds with 503 both after a failure and when it stops waiting for the result
+   * ("status unknown"). It responds with 200 even if another member than the candidate took the
+   * leader key.
+   */
   private static PatroniResponse answer(CallResult callResult) {
     return switch (callResult) {
       case Answered answered -> {
         boolean done = answered.status() == OK;
-        yield new PatroniResponse(done, done || answered.status() >= BROKEN, describe(answered));
+        boolean broken = answered.status() >= BROKEN;
+        String message = describe(answered);
+        yield (done && message.contains("\" instead of \""))
+                || (broken && !FAILURES.contains(message))
+            ? PatroniResponse.inProgress(message)
+            : new PatroniResponse(done, done || broken, message);
       }
-      case NoResponse(boolean sent, String why) -> new PatroniResponse(false, sent, why);
+      case NoResponse(boolean sent, String why) -> new PatroniResponse(false, sent, why, sent);
     };
   }
 

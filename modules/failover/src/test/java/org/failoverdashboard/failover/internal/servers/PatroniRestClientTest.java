@@ -30,6 +30,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PatroniRestClientTest implements Inventory {
   private static final PatroniCluster KNOWN =
@@ -130,6 +132,21 @@ class PatroniRestClientTest implements Inventory {
     patroni.status = 503;
     assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
         .isEqualTo(new PatroniResponse(false, true, "Switchover failed"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "503, Switchover status unknown",
+    "503, Failover status unknown after 20 seconds; operation may still be in progress",
+    "504, Gateway Timeout",
+    "200, Switched over to \"n3\" instead of \"n2\""
+  })
+  void leavesAnUncertainResultToTheProbes(int status, String message) throws InterruptedException {
+    patroni.status = status;
+    patroni.words = message;
+
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
+        .isEqualTo(PatroniResponse.inProgress(message));
   }
 
   @Test
