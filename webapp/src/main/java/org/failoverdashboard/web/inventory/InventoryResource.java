@@ -80,7 +80,9 @@ public class InventoryResource {
       summary = "Import a full or partial inventory atomically",
       description =
           "Objects that are not in the document are kept, unless prune=true. The import"
-              + " is idempotent. Send a server list from a spreadsheet as text/csv.")
+              + " is idempotent. Omitted paused and maintenance fields keep their values. A field"
+              + " that returns to its default because it is omitted is reported with reset=true."
+              + " Send a server list from a spreadsheet as text/csv.")
   @APIResponse(responseCode = "200", description = "The result for each object")
   @APIResponse(responseCode = "409", ref = "Problem")
   @APIResponse(responseCode = "413", ref = "Problem")

@@ -72,6 +72,16 @@ public class InventoryImportPage {
     return changes;
   }
 
+  /** Returns how many fields lose their value because the document omits them. */
+  public long getResets() {
+    return changes == null
+        ? 0
+        : changes.stream()
+            .flatMap(it -> it.changes().stream())
+            .filter(InventoryChange.FieldChange::reset)
+            .count();
+  }
+
   public boolean isWritten() {
     return written;
   }

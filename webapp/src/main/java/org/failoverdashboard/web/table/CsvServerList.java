@@ -176,8 +176,8 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   }
 
   /**
-   * Whatever has no column, or an empty cell, stays as it is: policies, pauses and tags too. A new
-   * node without a host is reached by its name.
+   * Fills missing columns and empty cells from the inventory. Pause and maintenance stay omitted,
+   * because the import keeps their latest values. A new node's host defaults to its name.
    *
    * @throws InvalidInputException with each gap in the row of a new node
    */
@@ -228,7 +228,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     return new ClusterForm(
         cluster.name(),
         before.policy(),
-        before.paused(),
+        null,
         before.tags(),
         requireNonNullElse(cluster.nodes(), List.<NodeForm>of()).stream()
             .map(node -> keeping(nodes.get(node.name() + ""), node))
@@ -248,7 +248,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
         other(node.replicationPort(), before.replicationPort()),
         other(node.promotion(), before.promotion()),
         other(node.priority(), before.priority()),
-        other(node.maintenance(), before.maintenance()),
+        node.maintenance(),
         other(node.database(), before.database()),
         other(node.user(), before.user()),
         node.password(),

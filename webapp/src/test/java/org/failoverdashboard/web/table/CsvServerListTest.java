@@ -244,14 +244,14 @@ class CsvServerListTest {
         .singleElement()
         .satisfies(after -> {
           assertThat(after.policy()).isEqualTo(policy);
-          assertThat(after.paused()).isTrue();
+          assertThat(after.paused()).as("the import keeps the latest value").isNull();
           assertThat(after.tags()).containsExactly("tier-1");
           assertThat(after.nodes())
               .last()
               .satisfies(node -> {
                 assertThat(node.port()).isEqualTo(5433);
                 assertThat(node.promotion()).isEqualTo("never");
-                assertThat(node.maintenance()).isTrue();
+                assertThat(node.maintenance()).isNull();
                 assertThat(node.replicationHost()).isEqualTo("inside");
                 assertThat(node.passwordReference()).as("another way to sign in").isNull();
               });

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -34,8 +35,15 @@ final class InventoryDocumentValidator {
 
   private InventoryDocumentValidator() {}
 
+  /**
+   * @param keepSuspensions whether an omitted {@code paused} or {@code maintenance} keeps its
+   *     stored value
+   */
   static DeclaredInventory read(
-      InventoryForm form, DeclaredInventory stored, ViolationCollector violationCollector) {
+      InventoryForm form,
+      DeclaredInventory stored,
+      boolean keepSuspensions,
+      ViolationCollector violationCollector) {
     FieldValidator fieldValidator = new FieldValidator(violationCollector, "");
     List<DeclaredRegion> regions =
         each(fieldValidator, "regions", form.regions(), InventoryDocumentValidator::region);
@@ -45,7 +53,7 @@ final class InventoryDocumentValidator {
             fieldValidator,
             "clusters",
             form.clusters(),
-            (cluster, at) -> cluster(cluster, stored, at));
+            (cluster, at) -> cluster(cluster, stored, keepSuspensions, at));
     unique(
         fieldValidator, "clusters", "name", clusters.stream().map(DeclaredCluster::name).toList());
     return new DeclaredInventory(regions, clusters);
@@ -65,9 +73,14 @@ final class InventoryDocumentValidator {
   }
 
   private static DeclaredCluster cluster(
-      ClusterForm form, DeclaredInventory stored, FieldValidator fieldValidator) {
+      ClusterForm form,
+      DeclaredInventory stored,
+      boolean keepSuspensions,
+      FieldValidator fieldValidator) {
     String name = fieldValidator.name("name", form.name());
-    List<DeclaredNode> nodes = each(fieldValidator, "nodes", form.nodes(), NodeValidator::read);
+    Optional<DeclaredCluster> kept = keepSuspensions ? stored.cluster(name) : Optional.empty();
+    List<DeclaredNode> nodes =
+        each(fieldValidator, "nodes", form.nodes(), (node, at) -> node(node, kept, at));
     unique(fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     onePrimary(fieldValidator, nodes);
     // Omitting the profile or the synchronous goal must not change them on an existing cluster.
@@ -84,7 +97,7 @@ final class InventoryDocumentValidator {
     return new DeclaredCluster(
         name,
         PolicyValidator.read(form.policy(), defaults, fieldValidator.at("policy")),
-        Boolean.TRUE.equals(form.paused()),
+        requireNonNullElse(form.paused(), kept.filter(DeclaredCluster::paused).isPresent()),
         tags(form.tags(), fieldValidator),
         patroni(form.patroni(), fieldValidator),
         nodes,
@@ -93,6 +106,14 @@ final class InventoryDocumentValidator {
             form.dns(),
             stored.cluster(name).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
             fieldValidator));
+  }
+
+  private static DeclaredNode node(
+      NodeForm form, Optional<DeclaredCluster> kept, FieldValidator fieldValidator) {
+    DeclaredNode node = NodeValidator.read(form, fieldValidator);
+    boolean inMaintenance =
+        kept.flatMap(it -> it.node(node.name())).filter(DeclaredNode::maintenance).isPresent();
+    return node.withMaintenance(requireNonNullElse(form.maintenance(), inMaintenance));
   }
 
   /** Sorts the tags, so that reordering them is not a change. */

@@ -48,7 +48,14 @@ public final class InventoryEditPlanner {
 
   private final VersionedInventory known;
 
-  private InventoryEditPlanner(VersionedInventory known) {
+  /**
+   * A PUT replaces a version that its sender has read. An imported file can predate a pause or
+   * maintenance.
+   */
+  private final boolean keepSuspensions;
+
+  private InventoryEditPlanner(VersionedInventory known, boolean keepSuspensions) {
+    this.keepSuspensions = keepSuspensions;
     this.known = known;
   }
 
@@ -61,7 +68,7 @@ public final class InventoryEditPlanner {
    *     modified concurrently
    */
   public static InventoryDraft draft(InventoryEdit edit, VersionedInventory known) {
-    return new InventoryEditPlanner(known).draft(edit);
+    return new InventoryEditPlanner(known, edit instanceof Import).draft(edit);
   }
 
   private InventoryDraft draft(InventoryEdit edit) {
@@ -149,7 +156,7 @@ public final class InventoryEditPlanner {
       InventoryForm form, ViolationCollector violationCollector, String root, Scope scope) {
     DeclaredInventory declared =
         InventoryDocumentValidator.read(
-            withPlaces(withPatroni(form)), known.inventory(), violationCollector);
+            withPlaces(withPatroni(form)), known.inventory(), keepSuspensions, violationCollector);
     violationCollector.throwIfWrong();
     DeclaredInventory after = known.inventory().merged(declared, scope);
     InventoryDraft draft =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class TimingProfileTest {
   private static Policy read(PolicyForm form, DeclaredInventory stored) {
     var document = new InventoryForm(null, List.of(new ClusterForm("new", form, null, null, null)));
-    return InventoryDocumentValidator.read(document, stored, new ViolationCollector(""))
+    return InventoryDocumentValidator.read(document, stored, false, new ViolationCollector(""))
         .clusters()
         .getFirst()
         .policy();
@@ -56,6 +56,7 @@ class TimingProfileTest {
         InventoryDocumentValidator.read(
             new InventoryForm(null, List.of(cluster)),
             orders().inventory(),
+            false,
             new ViolationCollector(""));
     assertThat(read(PolicyForm.EMPTY, stored)).isEqualTo(Policy.FASTEST);
   }

@@ -47,6 +47,12 @@ public record InventoryChange(What what, String name, Action action, List<FieldC
   /**
    * @param from null if the field was unset
    * @param to null if the field is now unset
+   * @param reset whether the field loses its value because an imported document omits it
    */
-  public record FieldChange(String field, @Nullable Object from, @Nullable Object to) {}
+  public record FieldChange(
+      String field, @Nullable Object from, @Nullable Object to, boolean reset) {
+    public FieldChange(String field, @Nullable Object from, @Nullable Object to) {
+      this(field, from, to, false);
+    }
+  }
 }
