@@ -20,11 +20,7 @@ public final class Browser {
   static final String REFRESH = "failover_refresh";
 
   private final CookieManager cookies = new CookieManager(null, CookiePolicy.ACCEPT_ALL);
-
-  /** Browsers never upgrade plain HTTP to HTTP/2, and a page request that does can hang. */
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(cookies).build();
-
+  private final HttpClient http = HttpClient.newBuilder().cookieHandler(cookies).build();
   private final URI base;
 
   public Browser(URI base) {

@@ -5,6 +5,7 @@ import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import jakarta.persistence.OptimisticLockException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -43,6 +44,8 @@ public class StoredInventoryEditor implements InventoryEditor {
 
   private static final System.Logger LOG = System.getLogger(StoredInventoryEditor.class.getName());
 
+  private final EditLimiter limiter = new EditLimiter(Duration.ofSeconds(20));
+
   @Inject QueryCache cache;
   @Inject Event<PauseRequested> pausing;
   @Inject ControlDatabase database;
@@ -80,7 +83,7 @@ public class StoredInventoryEditor implements InventoryEditor {
 
   @Override
   public List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor) {
-    InventoryDraft planned = withDatabase(() -> store.draft(edit));
+    InventoryDraft planned = limiter.run(() -> withDatabase(() -> store.draft(edit)));
     servers.refuseForbidden(planned);
     List<InventoryChange> beside =
         edit instanceof Import(_, _, ImportSection more) && more != null
@@ -97,7 +100,7 @@ public class StoredInventoryEditor implements InventoryEditor {
     if (edit instanceof Pause pause) {
       notifyListeners(pause);
     }
-    InventoryDraft written = withDatabase(() -> store.write(edit, actor));
+    InventoryDraft written = limiter.run(() -> withDatabase(() -> store.write(edit, actor)));
     cache.invalidate();
     inventory.refresh();
     return joined(written.changes(), beside);

@@ -1,0 +1,23 @@
+package org.failoverdashboard.regions.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class EditLimiterTest {
+  private final EditLimiter limiter = new EditLimiter(Duration.ZERO);
+
+  @Test
+  void rejectsEditsBeyondTheLimitAndRecoversFromFailures() {
+    assertThatThrownBy(() -> runAtOnce(EditLimiter.MAX_CONCURRENT + 1))
+        .hasMessageContaining("This change was not saved");
+
+    assertThat(runAtOnce(EditLimiter.MAX_CONCURRENT)).isEqualTo("saved");
+  }
+
+  private String runAtOnce(int edits) {
+    return edits == 0 ? "saved" : limiter.run(() -> runAtOnce(edits - 1));
+  }
+}
