@@ -81,6 +81,8 @@
     <test.limit>5 m</test.limit>
     <tests.limit.seconds>4500</tests.limit.seconds>
     <tests.again>1</tests.again>
+    <!-- Most test code runs too briefly to repay the optimizing compiler, which takes CPU from the servers under test. -->
+    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jvm.options>
     <!-- Whether modules leave their integration tests to modules/testing/module-tests. -->
     <its.apart>false</its.apart>
 
@@ -459,7 +461,7 @@
           <configuration>
             <!-- Real servers can be slow on a busy machine. The summary lists tests that needed a rerun. -->
             <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
-            <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
             <forkedProcessTimeoutInSeconds>${tests.limit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -553,7 +555,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
         </configuration>
       </plugin>
       <plugin>
