@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.alerting.domain.IncidentAlerts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -119,7 +120,7 @@ public class AlertMonitor {
     Incident incident = changed.incident();
     Instant last = lostAt;
     if (incident.kind() == Incident.Kind.FAILOVER) {
-      AlertRules.lostAt(incident)
+      IncidentAlerts.lostAt(incident)
           .filter(at -> last == null || at.isAfter(last))
           .ifPresent(at -> lostAt = at);
     }

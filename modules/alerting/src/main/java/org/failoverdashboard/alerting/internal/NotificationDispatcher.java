@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.alerting.domain.RegionAlerts;
 import static java.util.stream.Collectors.toSet;
 
 import java.lang.System.Logger;
@@ -218,7 +219,7 @@ final class NotificationDispatcher {
         NotificationPlanner.silences(
             rows.silences(connection, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY)),
             declared.get()),
-        AlertRules.failingRegions(live.clusters()),
+        RegionAlerts.failingRegions(live.clusters()),
         now);
   }
 

@@ -468,8 +468,8 @@ class AlertRulesTest {
     ClusterView mail = worked("mail").view();
     ClusterView shop = worked("shop").view();
 
-    assertThat(AlertRules.failingRegions(List.of(billing, mail))).isEmpty();
-    assertThat(AlertRules.failingRegions(List.of(billing, orders, mail, shop)))
+    assertThat(RegionAlerts.failingRegions(List.of(billing, mail))).isEmpty();
+    assertThat(RegionAlerts.failingRegions(List.of(billing, orders, mail, shop)))
         .containsExactly("b");
   }
 

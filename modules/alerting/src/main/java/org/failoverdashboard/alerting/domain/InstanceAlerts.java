@@ -1,0 +1,121 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_AWAY;
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Alerts about Failover Dashboard itself and its dependencies. */
+final class InstanceAlerts {
+  /** Instances send a heartbeat every second. */
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(30);
+
+  static final List<AlertRule> ROWS = List.of(
+new AlertRule(
+              "observer-lost",
+              WARNING,
+              AT_ONCE,
+              "a Failover Dashboard instance has sent no heartbeat for 30 s",
+              "the instance returns, or ten minutes have passed",
+              "Fewer instances are available to confirm a failure. Check the instance's"
+                  + " host and its Failover Dashboard service.",
+              seen ->
+                  seen.observers().stream()
+                      .filter(observer -> observer.age().compareTo(HEARTBEAT_TIMEOUT) > 0)
+                      .map(observer ->
+                          AlertMatch.of(
+                              "observer " + observer.name(),
+                              null,
+                              "Failover Dashboard instance %s is unresponsive"
+                                  .formatted(observer.name())))),
+new AlertRule(
+              "redis-away",
+              WARNING,
+              ONE_MINUTE,
+              "Redis is unavailable",
+              "Redis is available",
+              "Monitoring and failover continue, but instances no longer share live"
+                  + " status. Check the Redis server and the network path to it.",
+              seen ->
+                  seen.sharing()
+                      ? Stream.empty()
+                      : Stream.of(AlertMatch.of("fleet", null, "Redis is unavailable"))),
+new AlertRule(
+              DATABASE_AWAY,
+              CRITICAL,
+              ONE_MINUTE,
+              "the control database is unavailable",
+              "the control database is available",
+              "Failover requires the control database. Restore it first. This alert"
+                  + " goes to all channels, regardless of routes and silences. Other"
+                  + " instances send it after three minutes if they have also lost contact"
+                  + " with the leader instance.",
+              // This alert cannot be stored, so a separate notifier sends it from memory.
+              _ -> Stream.empty()),
+new AlertRule(
+              "history-not-written",
+              WARNING,
+              ONE_MINUTE,
+              "events cannot be written to the control database",
+              "events are written again",
+              "Events are buffered in the local journal. Check the control database's"
+                  + " disk space and log.",
+              seen ->
+                  seen.storing()
+                      ? Stream.empty()
+                      : Stream.of(
+                          AlertMatch.of(
+                              "fleet", null, "History cannot be written to the control database"))),
+new AlertRule(
+              "not-told",
+              WARNING,
+              AT_ONCE,
+              "delivery to a channel fails twice in a row; the other channels are notified",
+              "a retry or a test succeeds, or no notification is pending",
+              "Notifications to this channel are delayed and retried automatically."
+                  + " Check the error on the Alerts page, fix the channel and send a test.",
+              seen ->
+                  seen.channels().stream()
+                      .filter(channel -> channel.failures() > 1)
+                      .map(channel ->
+                          AlertMatch.of(
+                              "channel " + channel.name(),
+                              null,
+                              "Delivery to channel %s is failing. %s"
+                                  .formatted(channel.name(), channel.trouble())))));
+
+  private InstanceAlerts() {}
+}

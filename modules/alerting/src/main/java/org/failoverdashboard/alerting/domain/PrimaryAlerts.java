@@ -1,0 +1,226 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Alerts about a primary that is unusable, stalled or slow. */
+final class PrimaryAlerts {
+  static final String NO_PRIMARY = "no-primary";
+  static final String WRITES_STALLED = "writes-stalled";
+  static final String SLOW = "slow";
+  static final String SLOW_COMMITS = "slow-commits";
+  static final String SLOWER_THAN_USUAL = "slower-than-usual";
+
+  /** A probe reads only data that the server has in memory. */
+  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(1);
+
+  /** A synchronous standby on the other side of an ocean confirms within 300 ms. */
+  private static final Duration LONGEST_COMMIT = Duration.ofMillis(500);
+
+  /** How long commits must be stalled before the stall gets its own alert. */
+  private static final Duration STALLED = Duration.ofSeconds(10);
+
+  /** Smaller increases do not matter, however large they are relative to the baseline. */
+  private static final Duration MIN_LATENCY_INCREASE = Duration.ofMillis(20);
+
+  /** Includes a suspected failure: if it lasts, no standby is able to confirm it. */
+  private static final Set<Diagnosis.Kind> UNUSABLE =
+      Set.of(
+          Diagnosis.Kind.NO_PRIMARY,
+          Diagnosis.Kind.PRIMARY_SUSPECTED,
+          Diagnosis.Kind.PRIMARY_REJECTING,
+          Diagnosis.Kind.PRIMARY_UNREACHABLE);
+
+  private static final Set<Diagnosis.Kind> STALLS =
+      Set.of(Diagnosis.Kind.COMMITS_STALLED, Diagnosis.Kind.WRITES_STALLED);
+
+  static final List<AlertRule> ROWS = List.of(
+new AlertRule(
+              "primary-lacks-data",
+              CRITICAL,
+              AT_ONCE,
+              "a primary was started with an empty or outdated data directory",
+              "a standby is promoted, or the primary returns with its data",
+              "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
+              clusters(watched ->
+                  Optional.of(watched)
+                      .filter(it -> it.view().primaryLacksData())
+                      .map(ClusterAlertFacts::diagnosisMatch))),
+new AlertRule(
+              "not-monitored",
+              CRITICAL,
+              ONE_MINUTE,
+              "there is no current probe result for a cluster's primary",
+              "the primary is probed again",
+              "No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.",
+              clusters(watched ->
+                  Optional.of(watched)
+                      .filter(it ->
+                          it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())
+                      .map(ClusterAlertFacts::diagnosisMatch))),
+new AlertRule(
+              NO_PRIMARY,
+              CRITICAL,
+              ONE_MINUTE,
+              "no primary is usable, but no failure is confirmed",
+              "a primary is usable again",
+              "Clients may be unable to write. Check each node on the cluster page: it"
+                  + " may be starting, out of connections, or rejecting the monitoring user."
+                  + " If no standby responds either, the failure cannot be confirmed and no"
+                  + " automatic failover starts. Restore the primary or a standby.",
+              diagnosed(UNUSABLE::contains)),
+new AlertRule(
+              "two-primaries",
+              CRITICAL,
+              Duration.ofSeconds(3),
+              "two nodes of a cluster accept writes (split brain)",
+              "only one node accepts writes",
+              "Data can diverge. Block client access to one node and select the correct"
+                  + " primary on the cluster page. Recover rows written to the other node"
+                  + " manually.",
+              diagnosed(Diagnosis.Kind.TWO_PRIMARIES::equals)),
+new AlertRule(
+              WRITES_STALLED,
+              CRITICAL,
+              STALLED,
+              "a primary responds but commits do not complete",
+              "commits complete again",
+              "Clients cannot commit. If commits are waiting for a synchronous standby,"
+                  + " restore it or remove it from synchronous_standby_names. Otherwise check"
+                  + " the primary's disk.",
+              diagnosed(STALLS::contains)),
+new AlertRule(
+              SLOW,
+              WARNING,
+              ONE_MINUTE,
+              "a primary takes more than 1 s to respond to a probe",
+              "the primary responds within 1 s",
+              "Client queries may be slow too. Check the load on the primary's host and"
+                  + " the network path to it.",
+              clusters(PrimaryAlerts::slow)),
+new AlertRule(
+              SLOW_COMMITS,
+              WARNING,
+              ONE_MINUTE,
+              "every write probe on a primary takes more than 500 ms to commit",
+              "commits take at most 500 ms",
+              "Client writes are slow. Check the primary's disk. With synchronous"
+                  + " replication, also check write_lag and flush_lag in pg_stat_replication"
+                  + " for a slow network or standby disk.",
+              clusters(PrimaryAlerts::slowCommits)),
+new AlertRule(
+              SLOWER_THAN_USUAL,
+              WARNING,
+              FIVE_MINUTES,
+              "a primary's probe or commit latency is more than three times, and 20 ms"
+                  + " above, its level at the same hour on recent days",
+              "latency returns to normal",
+              "Clients may see higher latency. Compare with previous days on the"
+                  + " cluster page. Common causes are a new release, a rescheduled job, other"
+                  + " load on the host or a network change.",
+              clusters(PrimaryAlerts::slowerThanUsual)));
+
+  private PrimaryAlerts() {}
+
+  private static Function<AlertFacts, Stream<AlertMatch>> diagnosed(
+      Predicate<Diagnosis.Kind> kinds) {
+    return clusters(watched ->
+        Optional.of(watched)
+            .filter(it -> kinds.test(it.diagnosis()))
+            .map(ClusterAlertFacts::diagnosisMatch));
+  }
+
+  private static Optional<AlertMatch> slow(ClusterAlertFacts watched) {
+    return watched
+        .primary()
+        .map(NodeView::roundTrip)
+        .filter(roundTrip -> roundTrip.compareTo(LONGEST_ANSWER) > 0)
+        .map(roundTrip ->
+            watched.hit("The primary takes %s to respond".formatted(UnitFormat.time(roundTrip))));
+  }
+
+  /** Stalled commits count as slow until they get their own alert. */
+  private static Optional<AlertMatch> slowCommits(ClusterAlertFacts watched) {
+    Duration commit = watched.commit();
+    return commit == null || commit.compareTo(LONGEST_COMMIT) <= 0 || isStalled(watched)
+        ? Optional.empty()
+        : Optional.of(
+            watched.hit("Commits take more than %s".formatted(UnitFormat.time(LONGEST_COMMIT))));
+  }
+
+  private static boolean isStalled(ClusterAlertFacts watched) {
+    return STALLS.contains(watched.diagnosis())
+        && watched
+            .primary()
+            .map(NodeView::lastAnswerAt)
+            .filter(answered -> !answered.isBefore(watched.view().since().plus(STALLED)))
+            .isPresent();
+  }
+
+  /** Omits the current latency, which would change the summary every second. */
+  private static Optional<AlertMatch> slowerThanUsual(ClusterAlertFacts watched) {
+    LatencyBaseline latencyBaseline = watched.usual();
+    if (latencyBaseline == null) {
+      return Optional.empty();
+    }
+    Duration answer = watched.primary().map(NodeView::roundTrip).orElse(null);
+    if (isMuchMore(answer, latencyBaseline.latency())) {
+      return Optional.of(
+          watched.hit(
+              "The primary takes more than three times its usual %d ms to respond"
+                  .formatted(ms(latencyBaseline.latency()))));
+    }
+    Duration commit = latencyBaseline.commit();
+    return commit != null && isMuchMore(watched.commit(), commit) && !isStalled(watched)
+        ? Optional.of(
+            watched.hit(
+                "Commits take more than three times their usual %d ms".formatted(ms(commit))))
+        : Optional.empty();
+  }
+
+  private static boolean isMuchMore(@Nullable Duration now, Duration usual) {
+    return now != null
+        && now.compareTo(usual.multipliedBy(3)) > 0
+        && now.minus(usual).compareTo(MIN_LATENCY_INCREASE) > 0;
+  }
+
+  private static long ms(Duration duration) {
+    return Math.max(1, duration.toMillis());
+  }
+}

@@ -1,0 +1,110 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.unavailableStandbys;
+import static org.failoverdashboard.alerting.domain.RegionAlerts.lostRegions;
+import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Alerts about problems that would hinder a future failover. */
+final class ReadinessAlerts {
+  static final String NOT_READY = "not-ready";
+  static final String COMMAND_FAILED = "command-failed";
+  static final String CERTIFICATE_ENDS = "certificate-ends";
+  private static final Duration PAUSED = Duration.ofMinutes(15);
+
+  static final List<AlertRule> ROWS = List.of(
+new AlertRule(
+              NOT_READY,
+              WARNING,
+              FIVE_MINUTES,
+              "a cluster is not ready for failover, and automatic failover is not paused",
+              "the cluster is ready",
+              "A failed primary would not be replaced automatically. The Readiness page"
+                  + " lists the problems and how to fix them.",
+              ReadinessAlerts::notReady),
+new AlertRule(
+              CERTIFICATE_ENDS,
+              WARNING,
+              AT_ONCE,
+              "a node's TLS certificate expires within 30 days",
+              "the certificate is replaced",
+              "Clients that verify the certificate cannot connect after it expires."
+                  + " Install a new certificate and reload PostgreSQL.",
+              finding(CERTIFICATE_ENDS)),
+new AlertRule(
+              COMMAND_FAILED,
+              WARNING,
+              AT_ONCE,
+              "the fence test command fails, or a fence command or hook failed without blocking its operation",
+              "the test passes; otherwise after the next operation or one hour",
+              "Fix the command. If the after-promotion hook failed, clients may still be routed to the former primary: complete its work manually. The incident page shows the output of hooks.",
+              finding(COMMAND_FAILED)),
+new AlertRule(
+              "paused",
+              WARNING,
+              PAUSED,
+              "automatic failover has been paused for more than 15 minutes",
+              "automatic failover is resumed",
+              "A failed primary would not be replaced automatically. Resume automatic"
+                  + " failover on the cluster page when the maintenance is complete.",
+              clusters(watched ->
+                  Optional.of(watched)
+                      .filter(it -> it.view().paused())
+                      .map(it -> it.hit("Automatic failover is paused")))));
+
+  private ReadinessAlerts() {}
+
+  private static Stream<AlertMatch> notReady(AlertFacts seen) {
+    Set<String> lost = lostRegions(seen).map(AlertMatch::region).collect(Collectors.toSet());
+    return seen.clusters().stream().flatMap(watched -> notReady(watched, lost).stream());
+  }
+
+  /** Attributes the alert to a failed region if an unavailable standby is there. */
+  private static Optional<AlertMatch> notReady(ClusterAlertFacts watched, Set<String> lost) {
+    return Optional.ofNullable(watched.readiness())
+        .filter(it -> !it.ready() && !it.watchedOnly() && !watched.view().paused())
+        .map(it -> "Not ready for failover. " + it.blockers().getFirst().consequence())
+        .map(summary ->
+            unavailableStandbys(watched)
+                .filter(node -> lost.contains(node.region()))
+                .findFirst()
+                .map(node -> watched.hit(node.region(), summary))
+                .orElseGet(() -> watched.hit(summary)));
+  }
+}

@@ -1,0 +1,138 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
+import static org.failoverdashboard.alerting.domain.AlertRules.REGION_LOST;
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Alerts about failures that affect many clusters. */
+public final class RegionAlerts {
+
+  static final List<AlertRule> ROWS = List.of(
+new AlertRule(
+              REGION_LOST,
+              CRITICAL,
+              Duration.ofSeconds(2),
+              "no node in a region responds while another region does; the region is"
+                  + " not evacuated and has at least two nodes that are not in maintenance",
+              "a node in the region responds",
+              "Check on the overview that each affected cluster has a primary. This"
+                  + " notification covers all of them. Alerts that are still critical after"
+                  + " five minutes are sent separately.",
+              RegionAlerts::lostRegions),
+new AlertRule(
+              "storm-brake",
+              CRITICAL,
+              AT_ONCE,
+              "so many clusters fail at once that the mass-failover circuit breaker trips",
+              "the circuit breaker is released",
+              "Failed primaries are not being replaced. First check the network of the"
+                  + " Failover Dashboard instances. If the failures are real, release the"
+                  + " circuit breaker on the overview.",
+              seen ->
+                  Stream.ofNullable(seen.storm())
+                      .map(massFailure ->
+                          AlertMatch.of(
+                              "fleet",
+                              null,
+                              "The mass-failover circuit breaker has suspended automatic"
+                                  + " failover: "
+                                  + massFailure.describe()))));
+
+  private RegionAlerts() {}
+
+  /** Prevents an instance that has lost contact with all regions from resolving the alert. */
+  static boolean regionResponds(@Nullable String region, AlertFacts seen) {
+    List<NodeView> there =
+        seen.clusters().stream()
+            .flatMap(watched -> watched.view().nodes().stream())
+            .filter(node -> node.region().equals(region))
+            .toList();
+    return there.isEmpty() || !areUnresponsive(there);
+  }
+
+  /** Reports nothing if no region responds, because this instance is then probably isolated. */
+  static Stream<AlertMatch> lostRegions(AlertFacts seen) {
+    Map<String, List<NodeView>> regions =
+        regions(seen.clusters().stream().map(ClusterAlertFacts::view));
+    boolean blind = regions.values().stream().allMatch(RegionAlerts::areUnresponsive);
+    return regions.entrySet().stream()
+        .filter(region -> !blind && !seen.closed().contains(region.getKey()))
+        .filter(region -> nodesInService(region).count() > 1 && areUnresponsive(region.getValue()))
+        .map(region -> lost(region.getKey(), seen));
+  }
+
+  /** Returns the regions in which most nodes are unresponsive; the rest may fail shortly. */
+  public static Set<String> failingRegions(List<ClusterView> clusters) {
+    return regions(clusters.stream()).entrySet().stream()
+        .filter(region -> nodesInService(region).count() > 1)
+        .filter(region ->
+            nodesInService(region).filter(NodeView::unresponsive).count() * 2
+                > nodesInService(region).count())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static Map<String, List<NodeView>> regions(Stream<ClusterView> clusters) {
+    return clusters
+        .flatMap(view -> view.nodes().stream())
+        .collect(Collectors.groupingBy(NodeView::region, TreeMap::new, Collectors.toList()));
+  }
+
+  /** Returns the region's nodes that are not in maintenance. */
+  private static Stream<NodeView> nodesInService(Map.Entry<String, List<NodeView>> region) {
+    return region.getValue().stream().filter(node -> node.state() != NodeState.MAINTENANCE);
+  }
+
+  private static boolean areUnresponsive(List<NodeView> nodes) {
+    return nodes.stream().allMatch(NodeView::unresponsive);
+  }
+
+  private static AlertMatch lost(String region, AlertFacts seen) {
+    List<String> clusters =
+        seen.clusters().stream()
+            .map(ClusterAlertFacts::view)
+            .filter(view -> view.nodes().stream().anyMatch(node -> node.region().equals(region)))
+            .map(ClusterView::name)
+            .sorted()
+            .toList();
+    return AlertMatch.of(
+        "region " + region,
+        region,
+        "Region %s is unavailable. Affected clusters (%d): %s"
+            .formatted(region, clusters.size(), abbreviate(clusters)));
+  }
+}

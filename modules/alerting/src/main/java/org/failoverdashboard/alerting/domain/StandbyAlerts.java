@@ -1,0 +1,168 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.ScheduledSwitchover;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Alerts about unavailable or lagging standbys. */
+final class StandbyAlerts {
+  private static final String GOAL_UNMET = "synchronous-goal-unmet";
+  static final String NO_STANDBY = "no-standby";
+  static final String STANDBY_AWAY = "standby-away";
+  static final String LAG = "lag";
+
+  /** Follows the alert rules of CloudNativePG, pgmonitor and postgres_exporter. */
+  private static final Duration LONGEST_LAG = Duration.ofMinutes(5);
+
+  private static final long MOST_LAG = 50L << 20;
+
+  private static final Set<NodeState> UNAVAILABLE =
+      Set.of(
+          NodeState.DOWN,
+          NodeState.UNREACHABLE,
+          NodeState.DISCONNECTED,
+          NodeState.REJECTING,
+          NodeState.STARTING);
+
+  static final List<AlertRule> ROWS = List.of(
+new AlertRule(
+              NO_STANDBY,
+              CRITICAL,
+              ONE_MINUTE,
+              "a primary has no streaming standby",
+              "a standby is streaming",
+              "If the primary fails now, no up-to-date standby can replace it. Restore"
+                  + " a standby.",
+              clusters(StandbyAlerts::noStandby)),
+new AlertRule(
+              GOAL_UNMET,
+              CRITICAL,
+              Duration.ofSeconds(10),
+              "a primary acknowledges commits without a standby that meets the synchronous goal",
+              "an eligible standby has caught up",
+              "New commits are not protected as the policy requires, and a failover may be refused. Restore a standby. It becomes synchronous automatically.",
+              finding(GOAL_UNMET)),
+new AlertRule(
+              STANDBY_AWAY,
+              WARNING,
+              FIVE_MINUTES,
+              "a standby outside evacuated regions is unavailable or not streaming,"
+                  + " while another is streaming",
+              "all standbys are streaming",
+              "Redundancy is reduced. Check the standby's state on the cluster page and"
+                  + " its PostgreSQL log.",
+              StandbyAlerts::unavailableStandbyMatches),
+new AlertRule(
+              LAG,
+              WARNING,
+              ONE_MINUTE,
+              "a standby outside evacuated regions has a replay lag of more than 5 min"
+                  + " or 50 MB",
+              "the standby catches up",
+              "The standby serves stale data and takes longer to promote. Check for"
+                  + " long queries on the standby, a slow disk or insufficient network"
+                  + " bandwidth. Silence this alert for intentionally delayed standbys.",
+              StandbyAlerts::lagging));
+
+  private StandbyAlerts() {}
+
+  private static Optional<AlertMatch> noStandby(ClusterAlertFacts watched) {
+    List<NodeView> standbys = watched.standbys().toList();
+    boolean left =
+        watched.diagnosis().primaryResponds()
+            && !standbys.isEmpty()
+            && standbys.stream().noneMatch(ClusterAlertFacts::streams);
+    return left
+        ? Optional.of(
+            watched.at(
+                standbys.getFirst().name(),
+                "No standby is streaming: " + names(standbys) + " unavailable"))
+        : Optional.empty();
+  }
+
+  private static Stream<AlertMatch> unavailableStandbyMatches(AlertFacts seen) {
+    return seen.clusters().stream()
+        .flatMap(watched -> unavailableStandbyMatch(watched, seen.closed()).stream());
+  }
+
+  private static Optional<AlertMatch> unavailableStandbyMatch(
+      ClusterAlertFacts watched, Set<String> closed) {
+    List<NodeView> away =
+        unavailableStandbys(watched).filter(it -> !closed.contains(it.region())).toList();
+    return !away.isEmpty() && watched.standbys().anyMatch(ClusterAlertFacts::streams)
+        ? Optional.of(watched.at(away.getFirst().name(), "Standby unavailable: " + names(away)))
+        : Optional.empty();
+  }
+
+  static Stream<NodeView> unavailableStandbys(ClusterAlertFacts watched) {
+    return watched.standbys().filter(it -> UNAVAILABLE.contains(it.state()));
+  }
+
+  /** Skips evacuated regions, where restarted standbys need time to catch up. */
+  private static Stream<AlertMatch> lagging(AlertFacts seen) {
+    return seen.clusters().stream()
+        .flatMap(watched ->
+            watched
+                .standbys()
+                .filter(node -> isFarBehind(node) && !seen.closed().contains(node.region()))
+                .limit(1)
+                .map(node -> watched.at(node.name(), standbyIs(node) + behind(node) + " behind")));
+  }
+
+  static String standbyIs(NodeView node) {
+    return "The standby " + node.name() + " is ";
+  }
+
+  private static boolean isFarBehind(NodeView node) {
+    return ClusterAlertFacts.streams(node)
+        && ((node.lagTime() != null && node.lagTime().compareTo(LONGEST_LAG) > 0)
+            || (node.lagBytes() != null && node.lagBytes() > MOST_LAG));
+  }
+
+  private static String behind(NodeView node) {
+    return Stream.concat(
+            Stream.ofNullable(node.lagTime()).map(UnitFormat::time),
+            Stream.ofNullable(node.lagBytes()).map(UnitFormat::bytes))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String names(List<NodeView> nodes) {
+    return abbreviate(nodes.stream().map(NodeView::name).toList());
+  }
+}
