@@ -11,9 +11,9 @@ import org.failoverdashboard.monitoring.api.sql.StandbyTimelineSql;
  * The SQL statements of the probe. All return the same columns.
  *
  * <p>A primary's timeline comes from its current WAL file name, because the control file has the
- * old one until the first checkpoint after a promotion (PostgreSQL manual, 9.28.3 and 28.5). {@code
- * pg_stat_wal_receiver} shows only a connected receiver, so a connecting one is found by its
- * process.
+ * old one until the first checkpoint after a promotion (PostgreSQL manual, 9.28.3 and 28.5). A
+ * connecting WAL receiver is found by its process. Version 19 also lists it in {@code
+ * pg_stat_wal_receiver}, but that row is ignored: it gives the start time as the last message.
  *
  * <p>Senders are read from the functions behind {@code pg_stat_replication}: the view builds a row
  * for every session, which dominates the cost on a busy server. The system identifier and the
@@ -75,7 +75,8 @@ final class ProbeStatement {
                then {startup} end,
              current_setting('recovery_min_apply_delay'), null
         from (select pg_is_in_recovery() as recovering) s
-        left join pg_stat_get_wal_receiver() r on r.pid is not null
+        left join pg_stat_get_wal_receiver() r
+          on r.pid is not null and r.status is distinct from 'connecting'
       """;
 
   private static final String PRIMARY =

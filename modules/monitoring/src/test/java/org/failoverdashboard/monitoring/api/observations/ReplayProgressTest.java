@@ -44,6 +44,10 @@ class ReplayProgressTest {
     "Lock/relation, 0, 0/1000, sessions of clients hold its replay up",
     "BufferPin/BufferPin, 0, 0/1000, sessions of clients hold its replay up",
     "LWLock/WALWrite, 0, 0/1000,",
+"Buffer/BufferCleanup, 0, 0/1000, sessions of clients hold its replay up",
+"Buffer/BufferExclusive, 0, 0/1000,",
+"Buffer/BufferShared, 0, 0/1000,",
+"Buffer/BufferShareExclusive, 0, 0/1000,",
     ", 1h, 0/1000, its replay is delayed by 1h (recovery_min_apply_delay)",
     ", 0, 0/20000000, it has more than 256 MB of WAL to replay",
     ", 0, 0/1000,"
