@@ -137,3 +137,31 @@ tests:
       - eval_time: 15s
         alertname: FailoverPrimaryLost
         exp_alerts: []
+
+  - name: a dashboard that vanishes from service discovery raises an alert
+    interval: 15s
+    input_series:
+      - {series: 'up{job="failover", instance="one"}', values: 1x4 stale}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="FailoverDashboardAbsent"}', value: 1}
+
+  - name: a dead single-node cluster and an unmonitored cluster raise alerts
+    interval: 15s
+    input_series:
+      - {series: 'up{job="failover", instance="one"}', values: 1x20}
+      # Without a standby to confirm the failure, the primary stays suspected.
+      - {series: 'failover_cluster_diagnosis{cluster="single", diagnosis="primary_suspected", instance="one"}', values: 1x20}
+      - {series: 'failover_node_up{cluster="single", node="a", region="eu", instance="one"}', values: 0x20}
+      - {series: 'failover_cluster_diagnosis{cluster="unprobed", diagnosis="unknown", instance="one"}', values: 1x20}
+      - {series: 'failover_node_role{cluster="unprobed", node="a", region="eu", role="primary", instance="one"}', values: 0x20}
+      - {series: 'failover_cluster_diagnosis{cluster="no-nodes", diagnosis="unknown", instance="one"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="FailoverNoPrimary", cluster="single"}', value: 1}
+          - {labels: '{alertname="FailoverNotMonitored", cluster="unprobed"}', value: 1}

@@ -19,13 +19,22 @@ groups:
           description: Clients cannot write. Check the reason on the cluster page, then restore the primary or force a failover.
           runbook_url: docs/operations/monitoring.md#failover-refused
       - alert: FailoverNoPrimary
-        expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"no_primary|primary_rejecting|primary_unreachable"}) == 1
+        expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"no_primary|primary_suspected|primary_rejecting|primary_unreachable"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Cluster {{ $labels.cluster }} has no usable primary
           description: Clients may be unable to write. Check each node on the cluster page.
           runbook_url: docs/operations/monitoring.md#no-primary
+      - alert: FailoverNotMonitored
+        expr: |
+          min by (cluster) (failover_cluster_diagnosis{diagnosis="unknown"}) == 1 and on (cluster) failover_node_role
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No instance has a current probe result for {{ $labels.cluster }}
+          description: No failover can start. Check the network and the logs of the instances.
+          runbook_url: docs/operations/monitoring.md#not-monitored
       - alert: FailoverTwoPrimaries
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis="two_primaries"}) == 1
         for: 10s
@@ -127,6 +136,15 @@ groups:
         annotations:
           summary: Failover Dashboard instance {{ $labels.instance }} is unresponsive
           description: Failover needs a running instance. Check the host and the service.
+          runbook_url: docs/operations/monitoring.md#observer-lost
+      # A target that leaves service discovery has no up series at all.
+      - alert: FailoverDashboardAbsent
+        expr: absent(up{job="failover"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus finds no Failover Dashboard instance
+          description: Failover may not be running. Check the instances, service discovery, and that the job is named failover.
           runbook_url: docs/operations/monitoring.md#observer-lost
       - alert: FailoverControlDatabaseAway
         expr: failover_dependency_up{dependency="control-database"} == 0
