@@ -153,9 +153,9 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
           throw new InvalidInputException("host", reason);
         });
     try (Connection connection = connector.open(address, credentials, inventory.tls())) {
-      Optional<Violation> tooOld = NodeConnectionValidator.tooOld(address, connection);
-      if (tooOld.isPresent()) {
-        throw new InvalidInputException(tooOld.get().field(), tooOld.get().reason());
+      Optional<Violation> refusal = ServerSupport.refusal(address, connection);
+      if (refusal.isPresent()) {
+        throw new InvalidInputException(refusal.get().field(), refusal.get().reason());
       }
       return new FirstAnswer(
           DiscoveryQueries.facts(connection), PrivilegeQueries.query(connection));
@@ -171,7 +171,8 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
       return new Answer.QueryFailed(forbidden.get());
     }
     try (Connection connection = connector.open(address, credentials, inventory.tls())) {
-      return new Answer.Facts(DiscoveryQueries.facts(connection));
+      Optional<Violation> refusal = ServerSupport.refusal(address, connection);
+return refusal.isPresent() ? new Answer.QueryFailed(refusal.get().reason()) : new Answer.Facts(DiscoveryQueries.facts(connection));
     } catch (SQLException refused) {
       return new Answer.QueryFailed(
           ConnectionErrorTranslator.explain(refused, address, credentials).reason());

@@ -30,8 +30,7 @@ import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 public class NodeConnectionValidator {
   static final String THREADS = "java:app/concurrent/server-check";
 
-  /** PostgreSQL 12 left support in November 2024; its pg_stat_wal_receiver lacks columns. */
-  static final int OLDEST_VERSION = 13;
+  
 
   @Resource(lookup = THREADS)
   private ManagedExecutorService threads;
@@ -115,27 +114,13 @@ public class NodeConnectionValidator {
 
   private Optional<Violation> signIn(DeclaredNode node, Credentials credentials) {
     try (Connection connection = connector.open(node.address(), credentials, inventory.tls())) {
-      return tooOld(node.address(), connection);
+      return ServerSupport.refusal(node.address(), connection);
     } catch (SQLException refused) {
       return Optional.of(ConnectionErrorTranslator.explain(refused, node.address(), credentials));
     }
   }
 
-  static Optional<Violation> tooOld(HostPort address, Connection connection) throws SQLException {
-    var server = connection.getMetaData();
-    if (server.getDatabaseMajorVersion() >= OLDEST_VERSION) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Violation(
-            "host",
-            address
-                + ": the server is PostgreSQL "
-                + server.getDatabaseProductVersion()
-                + "; version "
-                + OLDEST_VERSION
-                + " or newer is needed"));
-  }
+  
 
   private static Violation under(String path, Violation wrong) {
     return new Violation(path + wrong.field(), wrong.reason());
