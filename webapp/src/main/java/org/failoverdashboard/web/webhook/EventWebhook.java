@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.webhook;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -28,17 +29,18 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   /** Bad request, too large, cannot be processed: sent again, it would be refused again. */
   private static final Set<Integer> REFUSED = Set.of(400, 413, 422);
 
-  private final HttpClient http;
+  private final OutboundHttp outbound;
+private final HttpClient http;
   private final URI address;
   private final @Nullable String authorization;
   private final ObjectMapper json;
 
   /**
-   * @param authorization the header by which that system knows this one; null for none
-   * @param tls whose certificates count
+   * @param authorization the {@code Authorization} header; null for none
+   * @param tls defines the trusted certificates
    */
-  EventWebhook(URI address, @Nullable String authorization, SSLContext tls, ObjectMapper json) {
-    this.http = HttpClient.newBuilder().connectTimeout(TIMEOUT).sslContext(tls).build();
+  EventWebhook(URI address, @Nullable String authorization, SSLContext tls, OutboundHttp outbound, ObjectMapper json) {
+    this.outbound = outbound; this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
     this.address = address;
     this.authorization = authorization;
     this.json = json;
@@ -69,7 +71,7 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
 
   private HttpRequest request(RecordedEvent event) throws JsonProcessingException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(address)
+        outbound.request(address)
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             // The same event may come twice.

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.webhook;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
@@ -55,6 +56,10 @@ public class WebhookTimer {
   @ConfigProperty(name = "failover.alerts.ca.file")
   private Optional<String> authorities;
 
+@Inject @ConfigProperty(name = "failover.alerts.proxy") private Optional<String> proxy;
+
+@Inject @ConfigProperty(name = "failover.alerts.no.proxy") private Optional<String> noProxy;
+
   @Inject
   @ConfigProperty(
       name = "failover.webhook.events",
@@ -71,7 +76,8 @@ public class WebhookTimer {
   void start() {
     SSLContext tls =
         TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
-    webhook = address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, json));
+    OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
+webhook = address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, outbound, json));
     if (webhook.isPresent()) {
       timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("webhook", false));
     }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.webhook;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class EventWebhookTest {
     return new EventWebhook(
         inbox.address(),
         "Bearer 7",
-        TrustedCertificates.sslContext(authorities, "FAILOVER_ALERTS_CA_FILE"),
+        TrustedCertificates.sslContext(authorities, "FAILOVER_ALERTS_CA_FILE"), OutboundHttp.DEFAULT,
         new JsonMapperProducer().mapper());
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -29,18 +30,20 @@ final class HttpSender {
   private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(10);
   private static final int REDIRECTED = 300;
   private static final int CLIENT_ERROR = 400;
-  private static final int TIMED_OUT = 408;
+  private static final int PROXY_AUTHENTICATION = 407;
+private static final int TIMED_OUT = 408;
   private static final int TOO_MANY = 429;
   private static final int SERVER_ERROR = 500;
 
-  private final HttpClient http;
+  private final OutboundHttp outbound;
+private final HttpClient http;
   private final ObjectMapper json;
 
   /**
    * @param tls defines the trusted certificates
    */
-  HttpSender(ObjectMapper json, SSLContext tls) {
-    this.http = HttpClient.newBuilder().connectTimeout(TIMEOUT).sslContext(tls).build();
+  HttpSender(ObjectMapper json, SSLContext tls, OutboundHttp outbound) {
+    this.outbound = outbound; this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
     this.json = json;
   }
 
@@ -53,7 +56,8 @@ final class HttpSender {
     } catch (TimeoutException slow) {
       return later("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException failure) {
-      return later(why(Objects.requireNonNullElse(failure.getCause(), failure)));
+      String peer = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
+return later(why(Objects.requireNonNullElse(failure.getCause(), failure), peer));
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
       return new DeliveryResult.Refused(
@@ -67,7 +71,7 @@ final class HttpSender {
 
   private HttpRequest request(ChannelTarget target, Object body) throws JsonProcessingException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(target.address()))
+        outbound.request(URI.create(target.address()))
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(json.writeValueAsString(body)));
@@ -84,7 +88,8 @@ final class HttpSender {
     if (status < REDIRECTED) {
       return new DeliveryResult.Delivered(said);
     }
-    if (status == TOO_MANY || status == TIMED_OUT || status >= SERVER_ERROR) {
+    if (status == PROXY_AUTHENTICATION) { return later("The proxy returned HTTP 407. Check the user and password in FAILOVER_ALERTS_PROXY"); }
+if (status == TOO_MANY || status == TIMED_OUT || status >= SERVER_ERROR) {
       return new DeliveryResult.RetryLater(said, retryAfter(answer));
     }
     return new DeliveryResult.Refused(
@@ -109,12 +114,12 @@ final class HttpSender {
     return new DeliveryResult.RetryLater(why, Duration.ZERO);
   }
 
-  private static String why(Throwable failure) {
+  private static String why(Throwable failure, String peer) {
     return switch (failure) {
       case SSLException untrusted -> DeliveryResult.untrusted(untrusted);
       case ConnectException unknown when unknown.getCause() instanceof UnresolvedAddressException ->
-          "The receiver's host name could not be resolved";
-      case ConnectException _ -> "Could not connect to the receiver";
+          "The " + peer + "'s host name could not be resolved";
+      case ConnectException _ -> "Could not connect to the " + peer;
       case IOException _ -> "The connection failed: " + failure.getMessage();
       default -> "The notification could not be sent: " + failure.getMessage();
     };

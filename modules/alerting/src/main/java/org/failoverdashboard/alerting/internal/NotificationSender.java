@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.URI;
 import java.time.Duration;
@@ -22,11 +23,11 @@ final class NotificationSender {
   private final Time time;
 
   /**
-   * @param tls whose certificates count
+   * @param tls defines the trusted certificates
    */
-  NotificationSender(NotificationFormatter bodies, ObjectMapper json, SSLContext tls, Time time) {
+  NotificationSender(NotificationFormatter bodies, ObjectMapper json, SSLContext tls, OutboundHttp outbound, Time time) {
     this.bodies = bodies;
-    this.web = new HttpSender(json, tls);
+    this.web = new HttpSender(json, tls, outbound);
     this.mail = new MailSender(bodies, tls);
     this.time = time;
   }

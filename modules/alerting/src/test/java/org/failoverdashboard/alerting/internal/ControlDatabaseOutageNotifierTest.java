@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -44,7 +45,7 @@ class ControlDatabaseOutageNotifierTest {
           new NotificationSender(
               new NotificationFormatter(""),
               new JsonMapper(),
-              TrustedCertificates.sslContext(Optional.empty(), ""),
+              TrustedCertificates.sslContext(Optional.empty(), ""), OutboundHttp.DEFAULT,
               time),
           work -> {
             Thread thread = Thread.ofVirtual().unstarted(work);

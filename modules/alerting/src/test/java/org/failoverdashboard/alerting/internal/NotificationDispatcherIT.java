@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -133,7 +134,7 @@ class NotificationDispatcherIT {
         new NotificationSender(
             new NotificationFormatter(""),
             json,
-            TrustedCertificates.sslContext(Optional.empty(), ""),
+            TrustedCertificates.sslContext(Optional.empty(), ""), OutboundHttp.DEFAULT,
             time);
     alerts =
         new StoredAlerts(

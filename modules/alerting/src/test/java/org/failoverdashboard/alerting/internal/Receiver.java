@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -39,6 +40,7 @@ final class Receiver implements AutoCloseable {
   private final AtomicInteger asked = new AtomicInteger();
   private volatile @Nullable String unwanted;
   private volatile @Nullable String wish;
+private volatile Headers lastHeaders = new Headers();
   private volatile CountDownLatch open = new CountDownLatch(0);
 
   Receiver() {
@@ -105,7 +107,9 @@ final class Receiver implements AutoCloseable {
     wish = pause;
   }
 
-  void answerNext(int status) {
+  Headers lastHeaders() { return lastHeaders; }
+
+void answerNext(int status) {
     answers.add(status);
   }
 
@@ -126,7 +130,8 @@ final class Receiver implements AutoCloseable {
   private void take(HttpExchange exchange) throws IOException {
     try (exchange) {
       JsonNode body = new JsonMapper().readTree(exchange.getRequestBody());
-      asked.incrementAndGet();
+      lastHeaders = exchange.getRequestHeaders();
+asked.incrementAndGet();
       open.await();
       Integer told = answers.poll();
       String part = unwanted;
