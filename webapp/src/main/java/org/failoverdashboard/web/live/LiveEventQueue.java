@@ -30,6 +30,7 @@ import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.DashboardStateService;
 import org.failoverdashboard.web.live.status.InstanceStatusService;
+import org.failoverdashboard.web.live.status.ReadinessSummaries;
 import org.failoverdashboard.web.metrics.PushMetrics;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,7 @@ public class LiveEventQueue {
   @Inject private InstanceStatusService observers;
   @Inject private FaultSimulationService simulationService;
   @Inject private LiveClusterViews live;
+  @Inject private ReadinessSummaries summaries;
   @Inject private ObjectMapper json;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
@@ -71,11 +73,18 @@ public class LiveEventQueue {
   }
 
   void changed(@Observes ReadinessChanged changed) {
-    ClusterStatus.Ready readiness = ClusterStatus.Ready.of(changed.readiness());
+    live.cluster(changed.cluster().name()).ifPresent(this::reassess);
+  }
+
+  private void reassess(ClusterView view) {
+    summaries.refresh(view.id(), readiness -> pushReadiness(view.name(), readiness));
+  }
+
+  private void pushReadiness(String cluster, ClusterStatus.Ready readiness) {
     // In this order: a view that becomes known in between counts as newer, with its own moment.
     long since = time.nanoTime();
     Instant at = time.now();
-    live.cluster(changed.cluster().name())
+    live.cluster(cluster)
         .map(simulationService::applyTo)
         .map(view -> new Change.ReadinessMoved(new UpdateThrottle.Due(view, at, since), readiness))
         .ifPresent(changes::add);
@@ -110,6 +119,7 @@ public class LiveEventQueue {
   void tick(List<Degraded> degraded) {
     changes.add(new Change.ObserversMoved(observers.now(), time.nanoTime()));
     changes.add(new Change.Tick(degraded));
+    summaries.due(live.clusters()).forEach(this::reassess);
   }
 
   /** A browser came; it is sent what its owner may see until {@link #leave}. */

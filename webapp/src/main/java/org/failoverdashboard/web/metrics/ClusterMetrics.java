@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.metrics.Metadata;
@@ -17,6 +18,7 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -26,6 +28,7 @@ import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -42,6 +45,7 @@ class ClusterMetrics {
 
   @Inject private ScopedMetricRegistries registries;
   @Inject private ReadinessService readying;
+  @Inject private PredictionService predictions;
   @Inject private Inventory inventory;
   @Inject private MonitoringService watches;
   @Inject private RegionMoveService moving;
@@ -150,7 +154,11 @@ class ClusterMetrics {
         "failover_cluster_ready",
         "1 if the cluster is ready for automatic failover, otherwise 0",
         cluster,
-        it -> readying.latest(it.view.id()).map(ClusterMetrics::ready).orElse(UNKNOWN),
+        it ->
+            readying
+                .latest(it.view.id())
+                .map(checks -> ready(it.view, checks, predictions::isReady))
+                .orElse(UNKNOWN),
         name);
     gauge(
         registry,
@@ -243,9 +251,11 @@ class ClusterMetrics {
         Metadata.builder().withName(name).withDescription(help).build(), cluster, value, tags);
   }
 
-  /** Readiness does not apply to a monitor-only cluster. */
-  static Double ready(Readiness readiness) {
-    return readiness.watchedOnly() ? UNKNOWN : truth(readiness.ready());
+  /** Readiness does not apply to a monitor-only or standby cluster. */
+  static Double ready(ClusterView view, Readiness checks, Predicate<ClusterId> verdictIsReady) {
+    return checks.watchedOnly() || view.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
+        ? UNKNOWN
+        : truth(verdictIsReady.test(view.id()));
   }
 
   private static double truth(boolean is) {

@@ -14,7 +14,7 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
@@ -29,6 +29,7 @@ public class FleetMetrics {
   @Inject private MetricRegistry registry;
   @Inject private LiveClusterViews live;
   @Inject private ReadinessService readying;
+  @Inject private PredictionService predictions;
   @Inject private ControlDatabase database;
   @Inject private RedisHealth redis;
   @Inject private IncidentService incidentService;
@@ -72,8 +73,8 @@ public class FleetMetrics {
   private void readiness() {
     registry.gauge(
         metadata("failover_clusters_ready", "Clusters that are ready for automatic failover"),
-        readying,
-        it -> it.all().stream().filter(Readiness::ready).count());
+        live,
+        it -> it.clusters().stream().filter(view -> predictions.isReady(view.id())).count());
     for (String check : readying.checks()) {
       registry.gauge(
           metadata(

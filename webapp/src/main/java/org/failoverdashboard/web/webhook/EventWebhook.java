@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.webhook;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.web.rest.EventItem;
@@ -30,7 +30,7 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   private static final Set<Integer> REFUSED = Set.of(400, 413, 422);
 
   private final OutboundHttp outbound;
-private final HttpClient http;
+  private final HttpClient http;
   private final URI address;
   private final @Nullable String authorization;
   private final ObjectMapper json;
@@ -39,8 +39,14 @@ private final HttpClient http;
    * @param authorization the {@code Authorization} header; null for none
    * @param tls defines the trusted certificates
    */
-  EventWebhook(URI address, @Nullable String authorization, SSLContext tls, OutboundHttp outbound, ObjectMapper json) {
-    this.outbound = outbound; this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
+  EventWebhook(
+      URI address,
+      @Nullable String authorization,
+      SSLContext tls,
+      OutboundHttp outbound,
+      ObjectMapper json) {
+    this.outbound = outbound;
+    this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
     this.address = address;
     this.authorization = authorization;
     this.json = json;
@@ -71,7 +77,8 @@ private final HttpClient http;
 
   private HttpRequest request(RecordedEvent event) throws JsonProcessingException {
     HttpRequest.Builder request =
-        outbound.request(address)
+        outbound
+            .request(address)
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             // The same event may come twice.

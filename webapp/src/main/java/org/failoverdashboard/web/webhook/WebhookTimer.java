@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.webhook;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
@@ -23,6 +22,7 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
@@ -56,9 +56,13 @@ public class WebhookTimer {
   @ConfigProperty(name = "failover.alerts.ca.file")
   private Optional<String> authorities;
 
-@Inject @ConfigProperty(name = "failover.alerts.proxy") private Optional<String> proxy;
+  @Inject
+  @ConfigProperty(name = "failover.alerts.proxy")
+  private Optional<String> proxy;
 
-@Inject @ConfigProperty(name = "failover.alerts.no.proxy") private Optional<String> noProxy;
+  @Inject
+  @ConfigProperty(name = "failover.alerts.no.proxy")
+  private Optional<String> noProxy;
 
   @Inject
   @ConfigProperty(
@@ -77,7 +81,8 @@ public class WebhookTimer {
     SSLContext tls =
         TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
-webhook = address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, outbound, json));
+    webhook =
+        address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, outbound, json));
     if (webhook.isPresent()) {
       timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("webhook", false));
     }

@@ -22,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ClusterMetricsTest {
-  /** An alert on 0 would never end there. */
+  /** An alert on 0 would never resolve for a monitor-only cluster. */
   @Test
-  void ofWhatIsOnlyWatchedNobodyAsksWhetherItIsReady() {
+  void readinessFollowsTheVerdictUnlessMonitorOnly() {
     Readiness watched = new Readiness(Instant.EPOCH, 0, null, true, List.of());
 
-    assertThat(ClusterMetrics.ready(watched)).isNaN();
-    assertThat(ClusterMetrics.ready(Readiness.CLEAR)).isEqualTo(1);
+    ClusterView view = cluster(NodeState.STREAMING, null);
+    assertThat(ClusterMetrics.ready(view, watched, _ -> false)).isNaN();
+    assertThat(ClusterMetrics.ready(view, Readiness.CLEAR, _ -> true)).isEqualTo(1);
+    assertThat(ClusterMetrics.ready(view, Readiness.CLEAR, _ -> false)).isZero();
   }
 
   /** Rules that count what is up would wake somebody for planned work. */

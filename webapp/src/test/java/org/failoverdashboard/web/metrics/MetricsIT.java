@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -143,6 +144,40 @@ final class MetricsIT {
     }
 
     assertThat(named).isEqualTo(told);
+  }
+
+  /** The readiness checks do not run during an outage, so their last result stays clean. */
+  @Test
+  @Tag("long")
+  void lostPrimaryIsNotReady() {
+    system.program().awaitHealthy();
+    LabNode primary = system.catalog().primary().orElseThrow();
+    LabNode standby = RunningSystem.standbyOf(system.catalog());
+    String catalog = "(?m)^failover_cluster_ready\\{.*cluster=\"catalog\".* ";
+    String fleet = "(?m)^failover_clusters_ready\\b.* ";
+    system.until("both are ready", () -> Pattern.compile(fleet + "2").matcher(scraped()).find());
+    assertThat(scraped()).containsPattern(catalog + "1");
+
+    // Without a standby to confirm the failure, no failover starts.
+    standby.server().pause();
+    primary.server().pause();
+    try {
+      system.until(
+          "the primary is suspected",
+          () -> catalogStatus("/diagnosis/kind").equals("PRIMARY_SUSPECTED"));
+
+      assertThat(scraped()).containsPattern(catalog + "0").containsPattern(fleet + "1");
+      assertThat(catalogStatus("/readiness/now")).isEqualTo("false");
+    } finally {
+      primary.server().resume();
+      standby.server().resume();
+      system.program().awaitHealthy();
+    }
+    system.until("it is ready again", () -> catalogStatus("/readiness/now").equals("true"));
+  }
+
+  private String catalogStatus(String pointer) {
+    return system.program().status(system.catalog()).at(pointer).asText();
   }
 
   @Test

@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.webhook;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.history.api.events.RecordedEvent;
@@ -43,7 +43,8 @@ class EventWebhookTest {
     return new EventWebhook(
         inbox.address(),
         "Bearer 7",
-        TrustedCertificates.sslContext(authorities, "FAILOVER_ALERTS_CA_FILE"), OutboundHttp.DEFAULT,
+        TrustedCertificates.sslContext(authorities, "FAILOVER_ALERTS_CA_FILE"),
+        OutboundHttp.DEFAULT,
         new JsonMapperProducer().mapper());
   }
 

@@ -2,54 +2,31 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.domain.IncidentAlerts.APPROVAL_WAITS;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.NO_PRIMARY;
-import static org.failoverdashboard.alerting.domain.PrimaryAlerts.WRITES_STALLED;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOW;
-import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOW_COMMITS;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOWER_THAN_USUAL;
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.NO_STANDBY;
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.STANDBY_AWAY;
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.LAG;
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.standbyIs;
-import static org.failoverdashboard.alerting.domain.RegionAlerts.regionResponds;
-import static org.failoverdashboard.alerting.domain.ReadinessAlerts.NOT_READY;
+import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOW_COMMITS;
+import static org.failoverdashboard.alerting.domain.PrimaryAlerts.WRITES_STALLED;
 import static org.failoverdashboard.alerting.domain.ReadinessAlerts.CERTIFICATE_ENDS;
 import static org.failoverdashboard.alerting.domain.ReadinessAlerts.COMMAND_FAILED;
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
+import static org.failoverdashboard.alerting.domain.ReadinessAlerts.NOT_READY;
+import static org.failoverdashboard.alerting.domain.RegionAlerts.regionResponds;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.LAG;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.NO_STANDBY;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.STANDBY_AWAY;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.standbyIs;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
-import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.jspecify.annotations.Nullable;
 
-/** Combines all alert rules. They are evaluated once per second, and docs/operations/monitoring.md is generated from them. */
+/**
+ * Combines all alert rules. They are evaluated once per second, and docs/operations/monitoring.md
+ * is generated from them.
+ */
 public final class AlertRules {
   /** One notification covers all failures in the region. */
   static final String REGION_LOST = "region-lost";
@@ -75,7 +52,16 @@ public final class AlertRules {
           NO_STANDBY,
           STANDBY_AWAY);
 
-  public static final List<AlertRule> ROWS = Stream.of(IncidentAlerts.ROWS, PrimaryAlerts.ROWS, StandbyAlerts.ROWS, RegionAlerts.ROWS, ReadinessAlerts.ROWS, InstanceAlerts.ROWS).flatMap(List::stream).toList();
+  public static final List<AlertRule> ROWS =
+      Stream.of(
+              IncidentAlerts.ROWS,
+              PrimaryAlerts.ROWS,
+              StandbyAlerts.ROWS,
+              RegionAlerts.ROWS,
+              ReadinessAlerts.ROWS,
+              InstanceAlerts.ROWS)
+          .flatMap(List::stream)
+          .toList();
 
   private AlertRules() {}
 

@@ -1,10 +1,10 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,29 +12,19 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +41,9 @@ public final class IncidentAlerts {
   /** Most failovers finish within this time and then raise only a warning. */
   private static final Duration FAILOVER_GRACE = Duration.ofMillis(500);
 
-  static final List<AlertRule> ROWS = List.of(
-new AlertRule(
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
               "primary-lost",
               CRITICAL,
               FAILOVER_GRACE,
@@ -66,7 +57,7 @@ new AlertRule(
                   incident ->
                       "Primary %s has failed and the cluster does not accept writes"
                           .formatted(incident.oldPrimary()))),
-new AlertRule(
+          new AlertRule(
               "failover-refused",
               CRITICAL,
               AT_ONCE,
@@ -80,7 +71,7 @@ new AlertRule(
                   incident ->
                       "Failover is blocked (%s): %s"
                           .formatted(nextAction(incident), incident.phases().getLast().reason()))),
-new AlertRule(
+          new AlertRule(
               "not-replaced",
               CRITICAL,
               ONE_MINUTE,
@@ -95,7 +86,7 @@ new AlertRule(
                   incident ->
                       "Primary %s has failed and the external failover manager has not promoted a standby"
                           .formatted(incident.oldPrimary()))),
-new AlertRule(
+          new AlertRule(
               APPROVAL_WAITS,
               CRITICAL,
               AT_ONCE,
@@ -105,7 +96,7 @@ new AlertRule(
                   + " review the possible data loss, and approve or reject the request before"
                   + " it expires.",
               IncidentAlerts::unapproved),
-new AlertRule(
+          new AlertRule(
               "switchover-called-off",
               WARNING,
               AT_ONCE,
@@ -114,7 +105,7 @@ new AlertRule(
               "The cluster is unchanged. Fix the cause, then schedule the switchover"
                   + " again on the cluster page.",
               IncidentAlerts::missedSwitchovers),
-new AlertRule(
+          new AlertRule(
               "failover",
               WARNING,
               AT_ONCE,

@@ -1,50 +1,24 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
 import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_AWAY;
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
-import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
-import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.jspecify.annotations.Nullable;
 
 /** Alerts about Failover Dashboard itself and its dependencies. */
 final class InstanceAlerts {
   /** Instances send a heartbeat every second. */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(30);
 
-  static final List<AlertRule> ROWS = List.of(
-new AlertRule(
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
               "observer-lost",
               WARNING,
               AT_ONCE,
@@ -61,7 +35,7 @@ new AlertRule(
                               null,
                               "Failover Dashboard instance %s is unresponsive"
                                   .formatted(observer.name())))),
-new AlertRule(
+          new AlertRule(
               "redis-away",
               WARNING,
               ONE_MINUTE,
@@ -73,7 +47,7 @@ new AlertRule(
                   seen.sharing()
                       ? Stream.empty()
                       : Stream.of(AlertMatch.of("fleet", null, "Redis is unavailable"))),
-new AlertRule(
+          new AlertRule(
               DATABASE_AWAY,
               CRITICAL,
               ONE_MINUTE,
@@ -85,7 +59,7 @@ new AlertRule(
                   + " with the leader instance.",
               // This alert cannot be stored, so a separate notifier sends it from memory.
               _ -> Stream.empty()),
-new AlertRule(
+          new AlertRule(
               "history-not-written",
               WARNING,
               ONE_MINUTE,
@@ -99,7 +73,7 @@ new AlertRule(
                       : Stream.of(
                           AlertMatch.of(
                               "fleet", null, "History cannot be written to the control database"))),
-new AlertRule(
+          new AlertRule(
               "not-told",
               WARNING,
               AT_ONCE,

@@ -1,10 +1,10 @@
 package org.failoverdashboard.alerting.domain;
 
-import java.util.Comparator;
-import java.util.Collection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +44,8 @@ public record NotificationFormatter(String root) {
    */
   public Object of(Notification notification, ChannelTarget target, String channel, Instant now) {
     return switch (target.type()) {
-      case ALERTMANAGER -> latestPerLabelSet(notification).stream().map(alert -> posted(alert, now)).toList();
+      case ALERTMANAGER ->
+          latestPerLabelSet(notification).stream().map(alert -> posted(alert, now)).toList();
       case PAGERDUTY -> pagerduty(notification, target.secret());
       case SLACK -> slack(notification);
       case TEAMS -> teams(notification);
@@ -82,14 +83,22 @@ public record NotificationFormatter(String root) {
   }
 
   /**
- * Alertmanager keeps whichever alert of a label set it processes last, so an earlier occurrence could resolve a problem that has returned.
- */
-private static Collection<Alert> latestPerLabelSet(Notification notification) {
-  Comparator<Alert> recency = Comparator.comparing(Alert::isOpen).thenComparing(Alert::openedAt);
-  return notification.alerts().stream().collect(Collectors.toMap(NotificationFormatter::labels, alert -> alert, BinaryOperator.maxBy(recency), LinkedHashMap::new)).values();
-}
+   * Alertmanager keeps whichever alert of a label set it processes last, so an earlier occurrence
+   * could resolve a problem that has returned.
+   */
+  private static Collection<Alert> latestPerLabelSet(Notification notification) {
+    Comparator<Alert> recency = Comparator.comparing(Alert::isOpen).thenComparing(Alert::openedAt);
+    return notification.alerts().stream()
+        .collect(
+            Collectors.toMap(
+                NotificationFormatter::labels,
+                alert -> alert,
+                BinaryOperator.maxBy(recency),
+                LinkedHashMap::new))
+        .values();
+  }
 
-/** Formats an alert for Alertmanager, which deduplicates by labels across instances. */
+  /** Formats an alert for Alertmanager, which deduplicates by labels across instances. */
   private Map<String, Object> posted(Alert alert, Instant now) {
     Map<String, Object> posted = new LinkedHashMap<>();
     posted.put("labels", labels(alert));

@@ -1,42 +1,24 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
+import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /** Alerts about a primary that is unusable, stalled or slow. */
@@ -70,8 +52,9 @@ final class PrimaryAlerts {
   private static final Set<Diagnosis.Kind> STALLS =
       Set.of(Diagnosis.Kind.COMMITS_STALLED, Diagnosis.Kind.WRITES_STALLED);
 
-  static final List<AlertRule> ROWS = List.of(
-new AlertRule(
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
               "primary-lacks-data",
               CRITICAL,
               AT_ONCE,
@@ -82,7 +65,7 @@ new AlertRule(
                   Optional.of(watched)
                       .filter(it -> it.view().primaryLacksData())
                       .map(ClusterAlertFacts::diagnosisMatch))),
-new AlertRule(
+          new AlertRule(
               "not-monitored",
               CRITICAL,
               ONE_MINUTE,
@@ -94,7 +77,7 @@ new AlertRule(
                       .filter(it ->
                           it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())
                       .map(ClusterAlertFacts::diagnosisMatch))),
-new AlertRule(
+          new AlertRule(
               NO_PRIMARY,
               CRITICAL,
               ONE_MINUTE,
@@ -105,7 +88,7 @@ new AlertRule(
                   + " If no standby responds either, the failure cannot be confirmed and no"
                   + " automatic failover starts. Restore the primary or a standby.",
               diagnosed(UNUSABLE::contains)),
-new AlertRule(
+          new AlertRule(
               "two-primaries",
               CRITICAL,
               Duration.ofSeconds(3),
@@ -115,7 +98,7 @@ new AlertRule(
                   + " primary on the cluster page. Recover rows written to the other node"
                   + " manually.",
               diagnosed(Diagnosis.Kind.TWO_PRIMARIES::equals)),
-new AlertRule(
+          new AlertRule(
               WRITES_STALLED,
               CRITICAL,
               STALLED,
@@ -125,7 +108,7 @@ new AlertRule(
                   + " restore it or remove it from synchronous_standby_names. Otherwise check"
                   + " the primary's disk.",
               diagnosed(STALLS::contains)),
-new AlertRule(
+          new AlertRule(
               SLOW,
               WARNING,
               ONE_MINUTE,
@@ -134,7 +117,7 @@ new AlertRule(
               "Client queries may be slow too. Check the load on the primary's host and"
                   + " the network path to it.",
               clusters(PrimaryAlerts::slow)),
-new AlertRule(
+          new AlertRule(
               SLOW_COMMITS,
               WARNING,
               ONE_MINUTE,
@@ -144,7 +127,7 @@ new AlertRule(
                   + " replication, also check write_lag and flush_lag in pg_stat_replication"
                   + " for a slow network or standby disk.",
               clusters(PrimaryAlerts::slowCommits)),
-new AlertRule(
+          new AlertRule(
               SLOWER_THAN_USUAL,
               WARNING,
               FIVE_MINUTES,

@@ -1,45 +1,20 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.unavailableStandbys;
-import static org.failoverdashboard.alerting.domain.RegionAlerts.lostRegions;
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
-import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
 import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
+import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+import static org.failoverdashboard.alerting.domain.RegionAlerts.lostRegions;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.unavailableStandbys;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
-import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
-import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.jspecify.annotations.Nullable;
 
 /** Alerts about problems that would hinder a future failover. */
 final class ReadinessAlerts {
@@ -48,8 +23,9 @@ final class ReadinessAlerts {
   static final String CERTIFICATE_ENDS = "certificate-ends";
   private static final Duration PAUSED = Duration.ofMinutes(15);
 
-  static final List<AlertRule> ROWS = List.of(
-new AlertRule(
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
               NOT_READY,
               WARNING,
               FIVE_MINUTES,
@@ -58,7 +34,7 @@ new AlertRule(
               "A failed primary would not be replaced automatically. The Readiness page"
                   + " lists the problems and how to fix them.",
               ReadinessAlerts::notReady),
-new AlertRule(
+          new AlertRule(
               CERTIFICATE_ENDS,
               WARNING,
               AT_ONCE,
@@ -67,7 +43,7 @@ new AlertRule(
               "Clients that verify the certificate cannot connect after it expires."
                   + " Install a new certificate and reload PostgreSQL.",
               finding(CERTIFICATE_ENDS)),
-new AlertRule(
+          new AlertRule(
               COMMAND_FAILED,
               WARNING,
               AT_ONCE,
@@ -75,7 +51,7 @@ new AlertRule(
               "the test passes; otherwise after the next operation or one hour",
               "Fix the command. If the after-promotion hook failed, clients may still be routed to the former primary: complete its work manually. The incident page shows the output of hooks.",
               finding(COMMAND_FAILED)),
-new AlertRule(
+          new AlertRule(
               "paused",
               WARNING,
               PAUSED,

@@ -1,48 +1,29 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
 import static org.failoverdashboard.alerting.domain.AlertRules.REGION_LOST;
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
-import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
-import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /** Alerts about failures that affect many clusters. */
 public final class RegionAlerts {
 
-  static final List<AlertRule> ROWS = List.of(
-new AlertRule(
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
               REGION_LOST,
               CRITICAL,
               Duration.ofSeconds(2),
@@ -53,7 +34,7 @@ new AlertRule(
                   + " notification covers all of them. Alerts that are still critical after"
                   + " five minutes are sent separately.",
               RegionAlerts::lostRegions),
-new AlertRule(
+          new AlertRule(
               "storm-brake",
               CRITICAL,
               AT_ONCE,

@@ -1,44 +1,23 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
-import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
-import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
+import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
+import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
-import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
-import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.jspecify.annotations.Nullable;
 
 /** Alerts about unavailable or lagging standbys. */
 final class StandbyAlerts {
@@ -60,8 +39,9 @@ final class StandbyAlerts {
           NodeState.REJECTING,
           NodeState.STARTING);
 
-  static final List<AlertRule> ROWS = List.of(
-new AlertRule(
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
               NO_STANDBY,
               CRITICAL,
               ONE_MINUTE,
@@ -70,7 +50,7 @@ new AlertRule(
               "If the primary fails now, no up-to-date standby can replace it. Restore"
                   + " a standby.",
               clusters(StandbyAlerts::noStandby)),
-new AlertRule(
+          new AlertRule(
               GOAL_UNMET,
               CRITICAL,
               Duration.ofSeconds(10),
@@ -78,7 +58,7 @@ new AlertRule(
               "an eligible standby has caught up",
               "New commits are not protected as the policy requires, and a failover may be refused. Restore a standby. It becomes synchronous automatically.",
               finding(GOAL_UNMET)),
-new AlertRule(
+          new AlertRule(
               STANDBY_AWAY,
               WARNING,
               FIVE_MINUTES,
@@ -88,7 +68,7 @@ new AlertRule(
               "Redundancy is reduced. Check the standby's state on the cluster page and"
                   + " its PostgreSQL log.",
               StandbyAlerts::unavailableStandbyMatches),
-new AlertRule(
+          new AlertRule(
               LAG,
               WARNING,
               ONE_MINUTE,

@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.alerting.domain.IncidentAlerts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -19,6 +18,7 @@ import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertFacts;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
+import org.failoverdashboard.alerting.domain.IncidentAlerts;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;

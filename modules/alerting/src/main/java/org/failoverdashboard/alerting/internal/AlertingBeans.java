@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
@@ -18,6 +17,7 @@ import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -67,14 +67,17 @@ class AlertingBeans {
   @Singleton
   NotificationSender sender(
       @ConfigProperty(name = "failover.public.url") Optional<String> root,
-      @ConfigProperty(name = "failover.alerts.ca.file") Optional<String> authorities,@ConfigProperty(name = "failover.alerts.proxy") Optional<String> proxy,@ConfigProperty(name = "failover.alerts.no.proxy") Optional<String> noProxy,
+      @ConfigProperty(name = "failover.alerts.ca.file") Optional<String> authorities,
+      @ConfigProperty(name = "failover.alerts.proxy") Optional<String> proxy,
+      @ConfigProperty(name = "failover.alerts.no.proxy") Optional<String> noProxy,
       ObjectMapper json,
       Time time) {
     NotificationFormatter bodies =
         new NotificationFormatter(root.orElse("").replaceFirst("/+$", ""));
     SSLContext tls =
         TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
-    return new NotificationSender(bodies, json, tls, OutboundHttp.parse(proxy.orElse(""), noProxy.orElse("")), time);
+    return new NotificationSender(
+        bodies, json, tls, OutboundHttp.parse(proxy.orElse(""), noProxy.orElse("")), time);
   }
 
   @Produces

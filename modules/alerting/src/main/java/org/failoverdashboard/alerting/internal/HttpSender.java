@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import javax.net.ssl.SSLException;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.network.OutboundHttp;
 
 /** Sends notifications by HTTP POST. Redirects are not followed. */
 final class HttpSender {
@@ -31,19 +31,20 @@ final class HttpSender {
   private static final int REDIRECTED = 300;
   private static final int CLIENT_ERROR = 400;
   private static final int PROXY_AUTHENTICATION = 407;
-private static final int TIMED_OUT = 408;
+  private static final int TIMED_OUT = 408;
   private static final int TOO_MANY = 429;
   private static final int SERVER_ERROR = 500;
 
   private final OutboundHttp outbound;
-private final HttpClient http;
+  private final HttpClient http;
   private final ObjectMapper json;
 
   /**
    * @param tls defines the trusted certificates
    */
   HttpSender(ObjectMapper json, SSLContext tls, OutboundHttp outbound) {
-    this.outbound = outbound; this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
+    this.outbound = outbound;
+    this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
     this.json = json;
   }
 
@@ -57,7 +58,7 @@ private final HttpClient http;
       return later("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException failure) {
       String peer = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
-return later(why(Objects.requireNonNullElse(failure.getCause(), failure), peer));
+      return later(why(Objects.requireNonNullElse(failure.getCause(), failure), peer));
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
       return new DeliveryResult.Refused(
@@ -71,7 +72,8 @@ return later(why(Objects.requireNonNullElse(failure.getCause(), failure), peer))
 
   private HttpRequest request(ChannelTarget target, Object body) throws JsonProcessingException {
     HttpRequest.Builder request =
-        outbound.request(URI.create(target.address()))
+        outbound
+            .request(URI.create(target.address()))
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(json.writeValueAsString(body)));
@@ -88,8 +90,11 @@ return later(why(Objects.requireNonNullElse(failure.getCause(), failure), peer))
     if (status < REDIRECTED) {
       return new DeliveryResult.Delivered(said);
     }
-    if (status == PROXY_AUTHENTICATION) { return later("The proxy returned HTTP 407. Check the user and password in FAILOVER_ALERTS_PROXY"); }
-if (status == TOO_MANY || status == TIMED_OUT || status >= SERVER_ERROR) {
+    if (status == PROXY_AUTHENTICATION) {
+      return later(
+          "The proxy returned HTTP 407. Check the user and password in FAILOVER_ALERTS_PROXY");
+    }
+    if (status == TOO_MANY || status == TIMED_OUT || status >= SERVER_ERROR) {
       return new DeliveryResult.RetryLater(said, retryAfter(answer));
     }
     return new DeliveryResult.Refused(

@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.alerting.domain.RegionAlerts;
 import static java.util.stream.Collectors.toSet;
 
 import java.lang.System.Logger;
@@ -23,10 +22,10 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.AlertRouter;
-import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
+import org.failoverdashboard.alerting.domain.RegionAlerts;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;

@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.URI;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,12 @@ final class NotificationSender {
   /**
    * @param tls defines the trusted certificates
    */
-  NotificationSender(NotificationFormatter bodies, ObjectMapper json, SSLContext tls, OutboundHttp outbound, Time time) {
+  NotificationSender(
+      NotificationFormatter bodies,
+      ObjectMapper json,
+      SSLContext tls,
+      OutboundHttp outbound,
+      Time time) {
     this.bodies = bodies;
     this.web = new HttpSender(json, tls, outbound);
     this.mail = new MailSender(bodies, tls);

@@ -100,19 +100,33 @@ class NotificationFormatterTest {
   }
 
   @Test
-void sendsAlertmanagerOnlyTheLatestOccurrence() {
-  Alert resolved = new Alert(new UUID(0, 2), "orders", "lag", Severity.WARNING, SUMMARY, "orders", "eu-west-1", List.of(), Fleets.SINCE.minusSeconds(90), Fleets.SINCE.minusSeconds(30), null, List.of());
-  Alert other = Fleets.alert("billing", "lag", Severity.WARNING, 0);
+  void sendsAlertmanagerOnlyTheLatestOccurrence() {
+    Alert resolved =
+        new Alert(
+            new UUID(0, 2),
+            "orders",
+            "lag",
+            Severity.WARNING,
+            SUMMARY,
+            "orders",
+            "eu-west-1",
+            List.of(),
+            Fleets.SINCE.minusSeconds(90),
+            Fleets.SINCE.minusSeconds(30),
+            null,
+            List.of());
+    Alert other = Fleets.alert("billing", "lag", Severity.WARNING, 0);
 
-  for (List<Alert> alerts : List.of(List.of(resolved, ALERT, other), List.of(ALERT, resolved, other))) {
-    JsonNode body = body(ChannelType.ALERTMANAGER, Occasion.STILL_OPEN, alerts);
+    for (List<Alert> alerts :
+        List.of(List.of(resolved, ALERT, other), List.of(ALERT, resolved, other))) {
+      JsonNode body = body(ChannelType.ALERTMANAGER, Occasion.STILL_OPEN, alerts);
 
-    assertThat(body.findValuesAsText("cluster")).containsExactlyInAnyOrder("orders", "billing");
-    assertThat(body.findValuesAsText("endsAt")).containsOnly("2026-12-20T03:04:00Z");
+      assertThat(body.findValuesAsText("cluster")).containsExactlyInAnyOrder("orders", "billing");
+      assertThat(body.findValuesAsText("endsAt")).containsOnly("2026-12-20T03:04:00Z");
+    }
   }
-}
 
-@Test
+  @Test
   void webhookUsesAlertmanagerFormat() {
     JsonNode body = body(ChannelType.WEBHOOK, Occasion.BEGUN);
 
@@ -124,9 +138,11 @@ void sendsAlertmanagerOnlyTheLatestOccurrence() {
         .isEqualTo("0001-01-01T00:00:00Z");
   }
 
-  private JsonNode body(ChannelType type, Occasion occasion) { return body(type, occasion, List.of(ALERT)); }
+  private JsonNode body(ChannelType type, Occasion occasion) {
+    return body(type, occasion, List.of(ALERT));
+  }
 
-private JsonNode body(ChannelType type, Occasion occasion, List<Alert> alerts) {
+  private JsonNode body(ChannelType type, Occasion occasion, List<Alert> alerts) {
     Notification notification = new Notification(new UUID(0, 7), occasion, alerts);
     ChannelTarget target = new ChannelTarget(type, "https://example.com", "key", "", "", List.of());
     return new JsonMapper().valueToTree(bodies.of(notification, target, "here", Fleets.SINCE));

@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,6 +17,7 @@ import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.fixtures.ManualTime;
@@ -45,7 +45,8 @@ class ControlDatabaseOutageNotifierTest {
           new NotificationSender(
               new NotificationFormatter(""),
               new JsonMapper(),
-              TrustedCertificates.sslContext(Optional.empty(), ""), OutboundHttp.DEFAULT,
+              TrustedCertificates.sslContext(Optional.empty(), ""),
+              OutboundHttp.DEFAULT,
               time),
           work -> {
             Thread thread = Thread.ofVirtual().unstarted(work);

@@ -1,13 +1,12 @@
 package org.failoverdashboard.alerting.internal;
 
-import java.net.URI;
-import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
@@ -35,7 +35,10 @@ class HttpSenderTest {
 
   private final Receiver receiver = new Receiver();
   private final HttpSender sending =
-      new HttpSender(new JsonMapper(), TrustedCertificates.sslContext(Optional.empty(), ""), OutboundHttp.DEFAULT);
+      new HttpSender(
+          new JsonMapper(),
+          TrustedCertificates.sslContext(Optional.empty(), ""),
+          OutboundHttp.DEFAULT);
 
   @AfterEach
   void close() {
@@ -123,45 +126,56 @@ class HttpSenderTest {
   }
 
   @Test
-void offersNoProtocolUpgradeOverPlainHttp() throws InterruptedException {
-  send(receiver.address());
+  void offersNoProtocolUpgradeOverPlainHttp() throws InterruptedException {
+    send(receiver.address());
 
-  assertThat(receiver.lastHeaders()).containsKey("Content-type").doesNotContainKey("Upgrade");
-}
-
-@Test
-void usesProxyExceptForListedHosts() throws InterruptedException {
-  ChannelTarget target = target(receiver.address(), "");
-  try (Receiver proxy = new Receiver()) {
-    through(proxy, "").send(target, Map.of());
-    assertThat(proxy.lastHeaders().getFirst("Proxy-Authorization")).isEqualTo("Basic YW5uOnBAc3M=");
-    assertThat(receiver.taken()).isEmpty();
-
-    through(proxy, "127.0.0.0/8").send(target, Map.of());
-    assertThat(receiver.taken()).hasSize(1);
-    assertThat(receiver.lastHeaders()).doesNotContainKey("Proxy-authorization");
+    assertThat(receiver.lastHeaders()).containsKey("Content-type").doesNotContainKey("Upgrade");
   }
-}
 
-@Test
-void retriesAfterProxyFailuresAndNamesTheProxy() throws InterruptedException {
-  ChannelTarget target = target(receiver.address(), "");
-  HttpSender unreachable;
-  try (Receiver proxy = new Receiver()) {
-    unreachable = through(proxy, "");
-    proxy.answerNext(407);
-    assertThat(through(proxy, "").send(target, Map.of())).isInstanceOfSatisfying(DeliveryResult.RetryLater.class, later -> assertThat(later.why()).contains("FAILOVER_ALERTS_PROXY"));
+  @Test
+  void usesProxyExceptForListedHosts() throws InterruptedException {
+    ChannelTarget target = target(receiver.address(), "");
+    try (Receiver proxy = new Receiver()) {
+      through(proxy, "").send(target, Map.of());
+      assertThat(proxy.lastHeaders().getFirst("Proxy-Authorization"))
+          .isEqualTo("Basic YW5uOnBAc3M=");
+      assertThat(receiver.taken()).isEmpty();
+
+      through(proxy, "127.0.0.0/8").send(target, Map.of());
+      assertThat(receiver.taken()).hasSize(1);
+      assertThat(receiver.lastHeaders()).doesNotContainKey("Proxy-authorization");
+    }
   }
-  assertThat(unreachable.send(target, Map.of())).isEqualTo(new DeliveryResult.RetryLater("Could not connect to the proxy", Duration.ZERO));
-}
 
-private static HttpSender through(Receiver proxy, String noProxy) {
-  String url = "http://ann:p%40ss@" + URI.create(proxy.address()).getAuthority();
-  return new HttpSender(new JsonMapper(), TrustedCertificates.sslContext(Optional.empty(), ""), OutboundHttp.parse(url, noProxy));
-}
+  @Test
+  void retriesAfterProxyFailuresAndNamesTheProxy() throws InterruptedException {
+    ChannelTarget target = target(receiver.address(), "");
+    HttpSender unreachable;
+    try (Receiver proxy = new Receiver()) {
+      unreachable = through(proxy, "");
+      proxy.answerNext(407);
+      assertThat(through(proxy, "").send(target, Map.of()))
+          .isInstanceOfSatisfying(
+              DeliveryResult.RetryLater.class,
+              later -> assertThat(later.why()).contains("FAILOVER_ALERTS_PROXY"));
+    }
+    assertThat(unreachable.send(target, Map.of()))
+        .isEqualTo(new DeliveryResult.RetryLater("Could not connect to the proxy", Duration.ZERO));
+  }
 
-private static HttpSender trusting(Optional<Path> company) {
-    return new HttpSender(new JsonMapper(), TrustedCertificates.sslContext(company, "a setting"), OutboundHttp.DEFAULT);
+  private static HttpSender through(Receiver proxy, String noProxy) {
+    String url = "http://ann:p%40ss@" + URI.create(proxy.address()).getAuthority();
+    return new HttpSender(
+        new JsonMapper(),
+        TrustedCertificates.sslContext(Optional.empty(), ""),
+        OutboundHttp.parse(url, noProxy));
+  }
+
+  private static HttpSender trusting(Optional<Path> company) {
+    return new HttpSender(
+        new JsonMapper(),
+        TrustedCertificates.sslContext(company, "a setting"),
+        OutboundHttp.DEFAULT);
   }
 
   private static Path known(CertificateAuthority authority, Path directory)

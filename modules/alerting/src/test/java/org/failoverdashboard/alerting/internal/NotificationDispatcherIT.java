@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.network.OutboundHttp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,6 +41,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.SystemTime;
@@ -134,7 +134,8 @@ class NotificationDispatcherIT {
         new NotificationSender(
             new NotificationFormatter(""),
             json,
-            TrustedCertificates.sslContext(Optional.empty(), ""), OutboundHttp.DEFAULT,
+            TrustedCertificates.sslContext(Optional.empty(), ""),
+            OutboundHttp.DEFAULT,
             time);
     alerts =
         new StoredAlerts(

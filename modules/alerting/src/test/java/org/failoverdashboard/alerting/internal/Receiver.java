@@ -40,7 +40,7 @@ final class Receiver implements AutoCloseable {
   private final AtomicInteger asked = new AtomicInteger();
   private volatile @Nullable String unwanted;
   private volatile @Nullable String wish;
-private volatile Headers lastHeaders = new Headers();
+  private volatile Headers lastHeaders = new Headers();
   private volatile CountDownLatch open = new CountDownLatch(0);
 
   Receiver() {
@@ -107,9 +107,11 @@ private volatile Headers lastHeaders = new Headers();
     wish = pause;
   }
 
-  Headers lastHeaders() { return lastHeaders; }
+  Headers lastHeaders() {
+    return lastHeaders;
+  }
 
-void answerNext(int status) {
+  void answerNext(int status) {
     answers.add(status);
   }
 
@@ -131,7 +133,7 @@ void answerNext(int status) {
     try (exchange) {
       JsonNode body = new JsonMapper().readTree(exchange.getRequestBody());
       lastHeaders = exchange.getRequestHeaders();
-asked.incrementAndGet();
+      asked.incrementAndGet();
       open.await();
       Integer told = answers.poll();
       String part = unwanted;

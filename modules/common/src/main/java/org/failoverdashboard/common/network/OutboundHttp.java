@@ -1,32 +1,34 @@
 package org.failoverdashboard.common.network;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Locale;
-import java.util.Base64;
-import java.net.InetSocketAddress;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.URI;
-import java.util.stream.Stream;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
+import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares HTTP clients and requests for notification receivers, optionally through a proxy.
  *
- * <p>{@code HTTPS_PROXY} is not read: it is often set for other software, and would divert the notifications for internal receivers.
+ * <p>{@code HTTPS_PROXY} is not read: it is often set for other software, and would divert the
+ * notifications for internal receivers.
  */
 public final class OutboundHttp {
   /** Uses no proxy, unless the JVM is configured with one. */
   public static final OutboundHttp DEFAULT = new OutboundHttp(null, List.of());
 
-  private static final String INVALID_PROXY = "FAILOVER_ALERTS_PROXY must have the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT. Percent-encode special characters in the user and password.";
+  private static final String INVALID_PROXY =
+      "FAILOVER_ALERTS_PROXY must have the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT. Percent-encode special characters in the user and password.";
 
   private final @Nullable URI proxy;
   private final List<Predicate<String>> directHosts;
@@ -42,13 +44,21 @@ public final class OutboundHttp {
    * @throws IllegalArgumentException if a value is invalid; the message omits the proxy's password
    */
   public static OutboundHttp parse(String proxy, String noProxy) {
-    return new OutboundHttp(proxy.isBlank() ? null : parseProxy(proxy.strip()),
-        Stream.of(noProxy.toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip).filter(entry -> !entry.isEmpty()).map(OutboundHttp::hostMatcher).toList());
+    return new OutboundHttp(
+        proxy.isBlank() ? null : parseProxy(proxy.strip()),
+        Stream.of(noProxy.toLowerCase(Locale.ROOT).split(",", -1))
+            .map(String::strip)
+            .filter(entry -> !entry.isEmpty())
+            .map(OutboundHttp::hostMatcher)
+            .toList());
   }
 
   public HttpClient.Builder client() {
     HttpClient.Builder client = HttpClient.newBuilder();
-    return proxy == null ? client : client.proxy(new Selector(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())));
+    return proxy == null
+        ? client
+        : client.proxy(
+            new Selector(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())));
   }
 
   /** Starts a request that must be sent by a {@link #client}. */
@@ -60,7 +70,11 @@ public final class OutboundHttp {
     }
     if (proxy != null && proxy.getUserInfo() != null && usesProxy(receiver)) {
       // For HTTPS, Java sends this only with CONNECT, and only because jvm.options allows it.
-      request.header("Proxy-Authorization", "Basic " + Base64.getEncoder().encodeToString(proxy.getUserInfo().getBytes(StandardCharsets.UTF_8)));
+      request.header(
+          "Proxy-Authorization",
+          "Basic "
+              + Base64.getEncoder()
+                  .encodeToString(proxy.getUserInfo().getBytes(StandardCharsets.UTF_8)));
     }
     return request;
   }
@@ -73,7 +87,10 @@ public final class OutboundHttp {
   private static URI parseProxy(String text) {
     try {
       URI proxy = new URI(text);
-      if ("http".equalsIgnoreCase(proxy.getScheme()) && proxy.getPort() >= 1 && proxy.getPort() <= 65_535 && proxy.getPath().length() <= 1) {
+      if ("http".equalsIgnoreCase(proxy.getScheme())
+          && proxy.getPort() >= 1
+          && proxy.getPort() <= 65_535
+          && proxy.getPath().length() <= 1) {
         return proxy;
       }
     } catch (URISyntaxException _) {
@@ -92,7 +109,11 @@ public final class OutboundHttp {
       CidrRange range = CidrRange.parse(entry.contains("/") ? entry : entry + "/128");
       return host -> isInRange(host, range);
     } catch (IllegalArgumentException invalid) {
-      throw new IllegalArgumentException("FAILOVER_ALERTS_NO_PROXY must list domains, IP addresses or CIDR ranges without ports, but contains \"" + entry + "\".", invalid);
+      throw new IllegalArgumentException(
+          "FAILOVER_ALERTS_NO_PROXY must list domains, IP addresses or CIDR ranges without ports, but contains \""
+              + entry
+              + "\".",
+          invalid);
     }
   }
 
@@ -107,7 +128,9 @@ public final class OutboundHttp {
   private final class Selector extends ProxySelector {
     private final InetSocketAddress address;
 
-    Selector(InetSocketAddress address) { this.address = address; }
+    Selector(InetSocketAddress address) {
+      this.address = address;
+    }
 
     @Override
     public List<Proxy> select(URI receiver) {

@@ -24,4 +24,7 @@ public interface PredictionService {
    * predicting that for each cluster would take quadratic time.
    */
   Map<ClusterId, ClusterAssessment> assessAll();
+
+  /** Returns whether {@link #assessAll} would find the cluster ready. Cheap during an outage. */
+  boolean isReady(ClusterId cluster);
 }

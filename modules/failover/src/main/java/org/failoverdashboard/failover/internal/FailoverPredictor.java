@@ -84,7 +84,23 @@ final class FailoverPredictor implements PredictionService {
         .collect(
             Collectors.toMap(
                 seen -> seen.observations().cluster().id(),
-                seen -> assess(snapshotFactory.cachedSnapshot(seen))));
+                seen ->
+                    assess(
+                        seen.diagnosis().kind().acceptsWrites()
+                            ? snapshotFactory.forPrediction(seen)
+                            : snapshotFactory.cachedSnapshot(seen))));
+  }
+
+  @Override
+  public boolean isReady(ClusterId cluster) {
+    // A blocking finding or an outage already rules out READY, so the prediction is skipped.
+    return preflight
+        .latest(cluster)
+        .filter(Readiness::ready)
+        .flatMap(_ -> watches.cluster(cluster))
+        .filter(seen -> seen.diagnosis().kind().acceptsWrites())
+        .map(seen -> assess(snapshotFactory.forPrediction(seen)).ready())
+        .orElse(false);
   }
 
   private FailoverPrediction explanation(
@@ -114,7 +130,7 @@ final class FailoverPredictor implements PredictionService {
           Cluster cluster = seen.observations().cluster();
           DecisionSnapshot without =
               snapshotFactory
-                  .snapshot(seen)
+                  .forPredictionWithout(region, seen)
                   .ifLeading()
                   .withMassFailure(massFailure)
                   .ifRegionLost(region);

@@ -425,35 +425,41 @@ final class NodeProbeIT {
     }
   }
 
-/** A function earlier in the search path returns the row that PostgreSQL 19 shows. */
-@Test
-void connectionAttemptIsNotAMessageFromThePrimary() throws SQLException {
-  SqlClient.on(lab.nodes().getFirst()).execute("set synchronous_commit = remote_apply", "create schema version19",
-    """
-    create function version19.pg_stat_get_wal_receiver() returns pg_stat_wal_receiver
-    return jsonb_populate_record(null::pg_stat_wal_receiver,
-      jsonb_build_object('pid', 1, 'status', 'connecting', 'last_msg_receipt_time', now()))
-    """);
-  try (Connection standby = connect(lab, 1); Statement statement = standby.createStatement()) {
-    statement.execute("set search_path = version19, pg_catalog");
+  /** A function earlier in the search path returns the row that PostgreSQL 19 shows. */
+  @Test
+  void connectionAttemptIsNotAMessageFromThePrimary() throws SQLException {
+    SqlClient.on(lab.nodes().getFirst())
+        .execute(
+            "set synchronous_commit = remote_apply",
+            "create schema version19",
+            """
+            create function version19.pg_stat_get_wal_receiver() returns pg_stat_wal_receiver
+            return jsonb_populate_record(null::pg_stat_wal_receiver,
+              jsonb_build_object('pid', 1, 'status', 'connecting', 'last_msg_receipt_time', now()))
+            """);
+    try (Connection standby = connect(lab, 1);
+        Statement statement = standby.createStatement()) {
+      statement.execute("set search_path = version19, pg_catalog");
 
-    assertThat(probe.read(standby).receiver()).isEqualTo(ServerState.Receiver.connecting());
-  }
-}
-
-/** Managed services grant no more than this. */
-@Test
-void probesWithOnlyPgMonitor() throws SQLException {
-  SqlClient.on(lab.nodes().getFirst()).execute("set synchronous_commit = remote_apply", "create role managed in role pg_monitor");
-  for (int node = 0; node < 2; node++) {
-    try (Connection connection = connect(lab, node); Statement statement = connection.createStatement()) {
-      statement.execute("set session authorization managed");
-      probe.read(connection);
-      ServerState state = probe.read(connection);
-
-      assertThat(state.inRecovery()).isEqualTo(node == 1);
-      assertThat(state.senders()).hasSize(1 - node);
+      assertThat(probe.read(standby).receiver()).isEqualTo(ServerState.Receiver.connecting());
     }
   }
-}
+
+  /** Managed services grant no more than this. */
+  @Test
+  void probesWithOnlyPgMonitor() throws SQLException {
+    SqlClient.on(lab.nodes().getFirst())
+        .execute("set synchronous_commit = remote_apply", "create role managed in role pg_monitor");
+    for (int node = 0; node < 2; node++) {
+      try (Connection connection = connect(lab, node);
+          Statement statement = connection.createStatement()) {
+        statement.execute("set session authorization managed");
+        probe.read(connection);
+        ServerState state = probe.read(connection);
+
+        assertThat(state.inRecovery()).isEqualTo(node == 1);
+        assertThat(state.senders()).hasSize(1 - node);
+      }
+    }
+  }
 }

@@ -48,14 +48,14 @@ public record ClusterStatus(
    * @param findings the number of findings
    */
   public record Ready(boolean now, boolean needsSomebody, boolean watchedOnly, int findings) {
-    public static Ready of(Readiness found) {
+    public static Ready of(Readiness found, boolean verdictIsReady) {
       return new Ready(
-          found.ready(), found.needsOperator(), found.watchedOnly(), found.findings().size());
+          verdictIsReady, found.needsOperator(), found.watchedOnly(), found.findings().size());
     }
 
-    /** The checks do not run during an outage, so their last result must not claim readiness. */
+    /** The verdict is never READY during an outage, which can be newer than this summary. */
     private Ready given(Diagnosis.Kind diagnosis) {
-      return new Ready(now && !diagnosis.primaryLost(), needsSomebody, watchedOnly, findings);
+      return new Ready(now && diagnosis.acceptsWrites(), needsSomebody, watchedOnly, findings);
     }
   }
 

@@ -4,7 +4,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.List;
 import org.failoverdashboard.access.api.VisibleClusters;
-import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -33,7 +32,7 @@ public class DashboardStateService {
   @Inject private DegradedComponents parts;
   @Inject private InstanceStatusService observers;
   @Inject private FaultSimulationService simulationService;
-  @Inject private ReadinessService readying;
+  @Inject private ReadinessSummaries readiness;
 
   /** Returns the visible state. For restricted users, more events are scanned to fill the list. */
   public DashboardState now(VisibleClusters visibleClusters) {
@@ -57,8 +56,7 @@ public class DashboardStateService {
   }
 
   ClusterStatus status(ClusterView view) {
-    return ClusterStatus.of(
-        view, readying.latest(view.id()).map(ClusterStatus.Ready::of).orElse(null));
+    return ClusterStatus.of(view, readiness.of(view.id()));
   }
 
   /** Hides open incidents of deleted clusters, which are closed only minutes later. */

@@ -311,7 +311,29 @@ public final class SnapshotFactory {
   /** Builds a snapshot with the mass failure that losing this primary would cause. */
   public DecisionSnapshot ifPrimaryLost(ClusterObserved seen) {
     NodeId primary = seen.observations().cluster().primary();
-    return snapshot(seen).withMassFailure(predictMassFailure(node -> node.id().equals(primary)));
+    return snapshot(seen, expectedVotes(seen, _ -> true), looks::fresh)
+        .withMassFailure(predictMassFailure(node -> node.id().equals(primary)));
+  }
+
+  /** Builds a snapshot for a prediction, from memory and the cached fleet view. */
+  public DecisionSnapshot forPrediction(ClusterObserved seen) {
+    return snapshot(seen, expectedVotes(seen, _ -> true), looks::cached);
+  }
+
+  /** Builds a snapshot for a prediction in which the other instances in a region do not vote. */
+  public DecisionSnapshot forPredictionWithout(String region, ClusterObserved seen) {
+    return snapshot(seen, expectedVotes(seen, it -> !region.equals(it.region())), looks::fresh);
+  }
+
+  /** Instances vote only during a failure, so a prediction assumes that the running ones agree. */
+  private List<InstanceVote> expectedVotes(
+      ClusterObserved seen, Predicate<KnownInstance> survives) {
+    Stream<String> running =
+        watchers.stream().filter(it -> !it.silent()).filter(survives).map(KnownInstance::name);
+    return Stream.concat(Stream.of(watches.instanceName()), running)
+        .distinct()
+        .map(name -> new InstanceVote(name, seen.diagnosis().kind()))
+        .toList();
   }
 
   /** Builds a snapshot from memory, without other instances' votes. */

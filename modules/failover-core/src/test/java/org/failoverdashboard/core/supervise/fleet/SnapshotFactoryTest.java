@@ -12,6 +12,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.DecisionContext;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
@@ -39,6 +40,26 @@ class SnapshotFactoryTest {
   void localSnapshotHasOnlyItsOwnVote() {
     assertThat(snapshotFactory.localSnapshot(room.observed()).votes())
         .containsExactly(new InstanceVote("here", Kind.HEALTHY));
+    assertThat(room.records.log).isEmpty();
+  }
+
+  @Test
+  void predictionCountsTheVotesOfRunningInstances() {
+    room.seen = TestCluster.healthy().observersRequired(2);
+    snapshotFactory.observers(
+        List.of(
+            new SnapshotFactory.KnownInstance("here", "a", false),
+            new SnapshotFactory.KnownInstance("running", "b", false),
+            new SnapshotFactory.KnownInstance("stopped", "c", true)));
+
+    assertThat(
+            List.of(
+                snapshotFactory.ifPrimaryLost(room.observed()),
+                snapshotFactory.forPrediction(room.observed()),
+                snapshotFactory.forPredictionWithout("b", room.observed())))
+        .extracting(snapshot -> snapshot.ifPrimaryDied().decide().outcome())
+        .containsExactly(
+            DecisionOutcome.FAIL_OVER, DecisionOutcome.FAIL_OVER, DecisionOutcome.REFUSE);
     assertThat(room.records.log).isEmpty();
   }
 

@@ -34,8 +34,13 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
   /** The wait event of {@code recovery_end_command}, since PostgreSQL 15. */
   private static final String ENDING = "IPC/RecoveryEndCommand";
 
-  /** Matches the wait events of recovery conflicts (PostgreSQL's standby.c), in Java and in SQL. Version 19 renames the pin wait to {@code BufferCleanup}; its other buffer waits are brief locks. */
-  public static final String CONFLICT = "^(IPC/RecoveryConflict|Lock/|BufferPin/|Buffer/BufferCleanup)";
+  /**
+   * Matches the wait events of recovery conflicts (PostgreSQL's standby.c), in Java and in SQL.
+   * Version 19 renames the pin wait to {@code BufferCleanup}; its other buffer waits are brief
+   * locks.
+   */
+  public static final String CONFLICT =
+      "^(IPC/RecoveryConflict|Lock/|BufferPin/|Buffer/BufferCleanup)";
 
   /**
    * The {@link #heldUpBy} value for a recovery conflict. This text and {@link #BY_DELAY} are

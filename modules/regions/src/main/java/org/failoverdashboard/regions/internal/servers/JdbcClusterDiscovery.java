@@ -172,7 +172,9 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
     }
     try (Connection connection = connector.open(address, credentials, inventory.tls())) {
       Optional<Violation> refusal = ServerSupport.refusal(address, connection);
-return refusal.isPresent() ? new Answer.QueryFailed(refusal.get().reason()) : new Answer.Facts(DiscoveryQueries.facts(connection));
+      return refusal.isPresent()
+          ? new Answer.QueryFailed(refusal.get().reason())
+          : new Answer.Facts(DiscoveryQueries.facts(connection));
     } catch (SQLException refused) {
       return new Answer.QueryFailed(
           ConnectionErrorTranslator.explain(refused, address, credentials).reason());

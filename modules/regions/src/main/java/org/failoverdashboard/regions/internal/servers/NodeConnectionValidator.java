@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -29,8 +28,6 @@ import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 @ManagedExecutorDefinition(name = NodeConnectionValidator.THREADS, virtual = true)
 public class NodeConnectionValidator {
   static final String THREADS = "java:app/concurrent/server-check";
-
-  
 
   @Resource(lookup = THREADS)
   private ManagedExecutorService threads;
@@ -119,8 +116,6 @@ public class NodeConnectionValidator {
       return Optional.of(ConnectionErrorTranslator.explain(refused, node.address(), credentials));
     }
   }
-
-  
 
   private static Violation under(String path, Violation wrong) {
     return new Violation(path + wrong.field(), wrong.reason());

@@ -1,11 +1,11 @@
 package org.failoverdashboard.regions.internal.servers;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
-import java.sql.Connection;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.network.HostPort;
 
 /** Recognizes servers that accept a connection but cannot be used as a node. */
 final class ServerSupport {
@@ -21,24 +21,41 @@ final class ServerSupport {
   static Optional<Violation> refusal(HostPort address, Connection connection) throws SQLException {
     var server = connection.getMetaData();
     if (server.getDatabaseMajorVersion() < OLDEST_VERSION) {
-      return Optional.of(new Violation("host", "%s: the server is PostgreSQL %s; version %d or newer is needed".formatted(address, server.getDatabaseProductVersion(), OLDEST_VERSION)));
+      return Optional.of(
+          new Violation(
+              "host",
+              "%s: the server is PostgreSQL %s; version %d or newer is needed"
+                  .formatted(address, server.getDatabaseProductVersion(), OLDEST_VERSION)));
     }
     // Pgpool-II answers this itself. PostgreSQL has no such parameter.
     if (!failsWith(UNDEFINED_OBJECT, connection, "SHOW pool_version")) {
-      return Optional.of(new Violation("port", address + ": this is Pgpool-II, which can send each statement to a different server;" + " use the host and port of PostgreSQL itself"));
+      return Optional.of(
+          new Violation(
+              "port",
+              address
+                  + ": this is Pgpool-II, which can send each statement to a different server;"
+                  + " use the host and port of PostgreSQL itself"));
     }
     if (failsWith(FEATURE_NOT_SUPPORTED, connection, "select pid from pg_stat_wal_receiver")) {
-      return Optional.of(new Violation("host", address + ": the server does not support pg_stat_wal_receiver; Amazon Aurora and" + " other services without streaming replication cannot be monitored"));
+      return Optional.of(
+          new Violation(
+              "host",
+              address
+                  + ": the server does not support pg_stat_wal_receiver; Amazon Aurora and"
+                  + " other services without streaming replication cannot be monitored"));
     }
     return Optional.empty();
   }
 
-  private static boolean failsWith(String sqlState, Connection connection, String sql) throws SQLException {
+  private static boolean failsWith(String sqlState, Connection connection, String sql)
+      throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
       return false;
     } catch (SQLException failure) {
-      if (sqlState.equals(failure.getSQLState())) { return true; }
+      if (sqlState.equals(failure.getSQLState())) {
+        return true;
+      }
       throw failure;
     }
   }
