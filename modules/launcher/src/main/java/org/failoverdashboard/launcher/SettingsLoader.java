@@ -21,6 +21,7 @@ import javax.xml.XMLConstants;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
+import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.text.NameSuggestions;
 import org.failoverdashboard.embedded.ControlDatabaseHosts;
 import org.failoverdashboard.embedded.LibertyServer;
@@ -109,10 +110,10 @@ final class SettingsLoader {
     register(TEXT, "CONF DATA DB_NAME DB_USER DB_REGION DB_OWNER_USER REPLICA_HOST REPLICA_USER");
     register(TEXT, "HTTP_HOST HTTPS_HOST KEYSTORE_FILE AGENT_HOST PUBLIC_URL NODES_ALLOWED");
     register(TEXT, "SECRETS_DIRECTORY REJOIN_COMMAND OBSERVER OBSERVER_REGION HISTORY_JOURNAL");
-    register(TEXT, "WEBHOOK_EVENTS LAB_CONTROL REDIS_REGION");
+    register(TEXT, "WEBHOOK_EVENTS LAB_CONTROL REDIS_REGION ALERTS_NO_PROXY");
     register(SECRET, "DB_PASSWORD DB_OWNER_PASSWORD REPLICA_PASSWORD REDIS_URL KEYSTORE_PASSWORD");
     register(SECRET, "ADMIN_PASSWORD METRICS_PASSWORD ADMIN_CENTER_PASSWORD");
-    register(SECRET, "WEBHOOK_URL WEBHOOK_AUTHORIZATION");
+    register(SECRET, "WEBHOOK_URL WEBHOOK_AUTHORIZATION ALERTS_PROXY");
     register(
         new SettingType(
             ControlDatabaseHosts.FORM,
@@ -210,6 +211,9 @@ final class SettingsLoader {
   static void check(Map<String, String> variables) {
     try {
       new HookSettings(variables).requireExecutables();
+      OutboundHttp.parse(
+          variables.getOrDefault("FAILOVER_ALERTS_PROXY", ""),
+          variables.getOrDefault("FAILOVER_ALERTS_NO_PROXY", ""));
     } catch (IllegalArgumentException invalid) {
       throw new LauncherException(String.valueOf(invalid.getMessage()), invalid);
     }

@@ -172,6 +172,7 @@ final class SettingsLoaderTest {
     "FAILOVER_TUNING, fast, 'small, large'",
     "FAILOVER_NODES_CA_FILE, /nowhere.pem, a file that",
     "FAILOVER_SECRET_KEY, c2hvcnQ=, openssl rand -base64 32",
+    "FAILOVER_ALERTS_PROXY, proxy:3128, http://HOST:PORT",
   })
   void rejectsInvalidValue(String name, String value, String wanted) {
     assertThatThrownBy(() -> SettingsLoader.check(Map.of(name, value)))

@@ -112,8 +112,8 @@ class NotificationFormatterTest {
             "eu-west-1",
             List.of(),
             Fleets.SINCE.minusSeconds(90),
-            Fleets.SINCE.minusSeconds(30),
             null,
+            Fleets.SINCE.minusSeconds(30),
             List.of());
     Alert other = Fleets.alert("billing", "lag", Severity.WARNING, 0);
 

@@ -28,7 +28,8 @@ public final class OutboundHttp {
   public static final OutboundHttp DEFAULT = new OutboundHttp(null, List.of());
 
   private static final String INVALID_PROXY =
-      "FAILOVER_ALERTS_PROXY must have the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT. Percent-encode special characters in the user and password.";
+      "FAILOVER_ALERTS_PROXY must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT."
+          + " Percent-encode special characters in the user and password.";
 
   private final @Nullable URI proxy;
   private final List<Predicate<String>> directHosts;
@@ -110,7 +111,8 @@ public final class OutboundHttp {
       return host -> isInRange(host, range);
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
-          "FAILOVER_ALERTS_NO_PROXY must list domains, IP addresses or CIDR ranges without ports, but contains \""
+          "FAILOVER_ALERTS_NO_PROXY must list domains, IP addresses or CIDR ranges without ports,"
+              + " but contains \""
               + entry
               + "\".",
           invalid);

@@ -132,6 +132,20 @@ final class OwnershipChecks {
               "Schedule a restart, standbys first: patronictl restart --pending.",
               null),
           new ReadinessCheck(
+              "pgpool",
+              WORTH_KNOWING,
+              "a server has a role or an extension of Pgpool-II",
+              facts ->
+                  facts.acts().servers().stream()
+                      .flatMap(server -> server.all(ServerInspection.Kind.PGPOOL))
+                      .limit(1)
+                      .map(found -> Hit.everywhere(found.name(), "")),
+              "Pgpool-II may also promote a standby, which can cause split brain: the"
+                  + " cluster has {name}.",
+              "Leave failover_command and follow_primary_command empty in pgpool.conf, or"
+                  + " grant Failover Dashboard only failover_watch.",
+              null),
+          new ReadinessCheck(
               HELD,
               FORBIDS_BOTH,
               "the servers carry the ownership marker of another installation",

@@ -155,6 +155,8 @@ public record ServerInspection(
     UNREADABLE_UPSTREAM,
     /** Another failover manager, the evidence for it, and its command-line tool. */
     MANAGER,
+    /** Evidence that Pgpool-II uses this server. */
+    PGPOOL,
     /** The text of a {@link OwnershipMarker}. */
     HOLD
   }

@@ -411,6 +411,7 @@ class ReadinessTableTest {
         new Case(
             it -> it.says("beta", Kind.CERTIFICATE, "2027-01-01", "", ""), "certificate-ends beta"),
         new Case(Answers::withoutRejoinCommand, "no-rejoin-command"),
+        new Case(it -> it.says("beta", Kind.PGPOOL, "the role pgpool", "", ""), "pgpool"),
         new Case(
             it ->
                 new Answers(

@@ -113,7 +113,7 @@ final class ReadinessQueries {
             .formatted(ReplayProgress.RESTORING, ReplayProgress.CONFLICT));
     ask(
         Kind.RECEIVER,
-        "select %s, sender_host, sender_port::text from pg_stat_wal_receiver"
+        "select %s, sender_host, sender_port::text from pg_stat_wal_receiver where status is distinct from 'connecting'"
             .formatted(Receiver.NAME));
     ask(Kind.SENDER, "select application_name, state, host(client_addr) from pg_stat_replication");
     // As Quiescing counts them.
@@ -241,6 +241,13 @@ final class ReadinessQueries {
           and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
         """);
     ask(Kind.MANAGER, MANAGERS);
+    ask(
+        Kind.PGPOOL,
+        """
+        select 'the extension ' || extname, '', '' from pg_extension
+        where extname in ('pgpool_recovery', 'pgpool_adm')
+        union all select 'the role pgpool', '', '' where to_regrole('pgpool') is not null
+        """);
     ask(Kind.HOLD, "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.ALL));
   }
 

@@ -107,6 +107,21 @@ final class ReadinessQueriesIT {
   }
 
   @Test
+  void findsPgpoolWithOnlyPgMonitor() throws SQLException {
+    execute(primary, "create role managed login password 'm' in role pg_monitor");
+    assertThat(facts(inspect(primary, "managed", "m"), Kind.PGPOOL)).isEmpty();
+
+    execute(primary, "create role pgpool");
+    try {
+      assertThat(facts(inspect(primary, "managed", "m"), Kind.PGPOOL))
+          .extracting(Fact::name)
+          .containsExactly("the role pgpool");
+    } finally {
+      execute(primary, "drop role pgpool");
+    }
+  }
+
+  @Test
   void reportsUpstreamOfStandby() throws SQLException {
     ServerInspection found = inspect(standby, "actor", "a");
 
