@@ -2,7 +2,8 @@
 # rejoin.sh NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]: makes this host's PostgreSQL server a standby of the
 # given primary. APPLICATION_NAME is its name in synchronous_standby_names and defaults to NODE.
 # Run it on the database host, as postgres or root; see docs/operations/rejoin.md. It uses pg_rewind if possible, and otherwise
-# takes a base backup next to the old data. Put settings in /etc/failover-rejoin.conf, as NAME='value':
+# takes a base backup next to the old data. With --require base-backup at the end it always takes one, and also accepts
+# an empty data directory. Put settings in /etc/failover-rejoin.conf, as NAME='value':
 CLUSTER=                                # Debian: version/name, such as 15/main; required if there are several
 DATA=                                   # data directory, if it is not in the Debian or RHEL default location
 BIN=                                    # directory of the PostgreSQL binaries
@@ -23,8 +24,12 @@ set -euo pipefail
 say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 
-# Failover Dashboard appends these two arguments. Older versions of this script, which save nothing, reject them.
-[ "${*: -2}" != '--require save-diverged' ] || set -- "${@:1:$#-2}"
+# Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
+rebuild=
+case ${*: -2} in
+  '--require save-diverged') set -- "${@:1:$#-2}" ;;
+  '--require base-backup') rebuild=yes && set -- "${@:1:$#-2}" ;;
+esac
 [ $# = 3 ] || [ $# = 4 ] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]"
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
@@ -32,7 +37,7 @@ settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS; do
   [[ ${!name} =~ ^(0|[1-9][0-9]{0,8})$ ]] || die "$name in $settings must be a whole number, but is '${!name}'. Nothing was changed."
 done
-usual_files='postgresql.conf pg_hba.conf pg_ident.conf server.crt server.key root.crt root.crl'
+usual_files='postgresql.conf pg_hba.conf pg_ident.conf pg_hosts.conf server.crt server.key root.crt root.crl'
 data_files='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)'
 made_here=.replaced-by-rejoin # marks each .old directory that this script may delete
 rewind_marker=0-interrupted-pg_rewind-of-
@@ -62,6 +67,13 @@ use_systemd() {
   START="$systemctl start $1" systemd_stop="$systemctl stop $1"
 }
 
+# Checks for a data directory that is empty, or holds an interrupted base backup: pg_control is copied last. Only a
+# requested rebuild fills it, because an unmounted volume looks the same.
+is_new_host() {
+  [ -n "$rebuild" ] && [ -d "$DATA" ] && [ ! -e "$DATA/global/pg_control" ] &&
+    { [ -z "$(ls -A "$DATA" 2>&1)" ] || grep -qsx 'LABEL: rejoin.sh' "$DATA/backup_label"; }
+}
+
 find_server() {
   local named=$DATA found unit home
   # Debian keeps the configuration outside the data directory.
@@ -73,7 +85,7 @@ find_server() {
     config=${PG_CLUSTER_CONF_ROOT:-/etc/postgresql}/$version/$name/postgresql.conf
     DATA= # read it from the configuration instead
     DATA=$(configured data_directory)
-    [ -s "$DATA/PG_VERSION" ] || die "no data directory at '$DATA'. Check data_directory in $config."
+    [ -s "$DATA/PG_VERSION" ] || is_new_host || die "no data directory at '$DATA'. Check data_directory in $config."
     [ -z "$named" ] || [ "$named" -ef "$DATA" ] || die "DATA in $settings is '$named', but $version/$name uses '$DATA'. Nothing was changed."
     debian_log=$(readlink -e "${config%/*}/log" || echo "/var/log/postgresql/postgresql-$version-$name.log")
     unit=postgresql@$version-$name
@@ -85,8 +97,13 @@ find_server() {
     return
   fi
   [ -n "$DATA" ] || DATA=$({ ls -d /var/lib/pgsql/data /var/lib/pgsql/*/data 2>/dev/null || true; } | tail -n 1)
-  [ -s "$DATA/PG_VERSION" ] || die "no data directory at '$DATA'. Set DATA in $settings."
-  version=$(sed "s/^$rewind_marker//" "$DATA/PG_VERSION") owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
+  [ -s "$DATA/PG_VERSION" ] || is_new_host || die "no data directory at '$DATA'. Set DATA in $settings."
+  owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
+  if is_new_host; then
+    version=$(primary_version)
+  else
+    version=$(sed "s/^$rewind_marker//" "$DATA/PG_VERSION")
+  fi
   if [ -z "$BIN" ]; then
     for BIN in "/usr/pgsql-$version/bin" "/usr/lib/postgresql/$version/bin" ""; do [ ! -d "$BIN" ] || break; done
     BIN=${BIN:-$(dirname "$(readlink -f "$(command -v pg_rewind)")")}
@@ -118,12 +135,17 @@ start_server() {
 # WAL for longer before it accepts connections.
 start_standby() { start_server || is_running; }
 
+# Prints nothing for a setting that this version lacks. keep_settings rejects an unreadable configuration.
 configured() { as_postgres "$BIN/postgres" ${DATA:+-D "$DATA"} -c "config_file=$config" -C "$1" 2>/dev/null || true; }
 
 # Prints the primary's system identifier and timeline. dbname=replication makes psql use the same .pgpass entry as a
 # standby (manual, 34.16).
 identify() { as_upstream IDENTIFY_SYSTEM | cut -d ' ' -f 1,2; }
 as_upstream() { as_postgres psql -w -XAtq -F ' ' -d "$upstream dbname=replication replication=true" -c "$1"; }
+cannot_connect() {
+  die "cannot connect to $primary as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner. Nothing was changed."
+}
+primary_version() { as_upstream 'SHOW server_version_num' | sed 's/....$//' || cannot_connect; }
 
 read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA"); }
 control() { sed -n "s/^$1: *//p" <<<"$controlled"; }
@@ -360,7 +382,9 @@ save_diverged() {
     ! is_standby || return 0 # it is merely behind
     diverged=$(((last + 1) * segment_size))
   fi
-  as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" -exec rm -rf {} + 2>/dev/null || true
+  [ ! -d "$SAVE_DIRECTORY" ] ||
+    as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" -exec rm -rf {} + ||
+    say "warning: cannot delete expired data in $SAVE_DIRECTORY"
   { as_postgres rm -rf "$saving" && as_postgres mkdir -p -m 700 "$saving"{,/wal,/log,/work}; } || save_failed 'the diverged WAL'
   is_standby || [ -z "$REWIND" ] || compare_wal || no_rewind='one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
   # Transactions that committed after the fork may have begun before it.
@@ -645,7 +669,8 @@ finds_wal() {
   done
   [ "${needed:0:8}" = "${file:0:8}" ] || needed=$file # the timeline changed, or there is no local WAL
   [ -z "$REWIND" ] || there=$(as_postgres psql -w -XAtq -d "$REWIND $address" \
-    -c "select (pg_stat_file('pg_wal/$needed', true)).size is not null" || true)
+    -c "select (pg_stat_file('pg_wal/$needed', true)).size is not null") ||
+    say "warning: cannot check that the primary still has $needed. Rebuild the standby if it does not stream."
   [ "$there" != f ]
 }
 
@@ -706,6 +731,10 @@ reserve_wal() {
   state=$(as_upstream "READ_REPLICATION_SLOT \"$SLOT\"" 2>/dev/null || true) # from version 15 on
   [ "$state" != 'physical  ' ] || as_upstream "DROP_REPLICATION_SLOT \"$SLOT\"" || true
   as_upstream "CREATE_REPLICATION_SLOT \"$SLOT\" PHYSICAL RESERVE_WAL" >/dev/null 2>&1 || true # it may already exist
+  if ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
+    say "cannot create slot $SLOT on $primary. The standby will stream without a slot."
+    SLOT=
+  fi
 }
 
 # Checks whether the data directory holds nothing that the primary lacks, like an earlier base backup whose server
@@ -724,6 +753,20 @@ replace() {
   fi
   as_postgres mv "$1.rejoin-new" "$1"
   as_postgres rm -rf "$1.rejoin-gone"
+}
+
+base_backup() { # DIRECTORY [OPTION...]
+  local options=("${@:2}")
+  # A base backup must never count as a synchronous standby, so it uses an unlisted name. If "*" matches every name, it
+  # streams without a slot and therefore reports no flush position (receivelog.c, ReceiveXlogStream).
+  if [[ $(as_upstream 'SHOW synchronous_standby_names') == *'*'* ]]; then
+    options+=(--no-slot)
+  elif [ -n "$SLOT" ]; then
+    options+=(-S "$SLOT")
+  fi
+  # shellcheck disable=SC2086 # several options
+  as_postgres "$BIN/pg_basebackup" -d "$upstream application_name=rejoin.sh" -D "$1" -c fast -X stream \
+    ${options[@]+"${options[@]}"} $COPY_OPTIONS
 }
 
 copy() {
@@ -745,16 +788,7 @@ copy() {
       *) options+=("--tablespace-mapping=$(readlink "$part")=$place.rejoin-new") ;;
     esac
   done
-  # A base backup must never count as a synchronous standby, so it uses an unlisted name. If "*" matches every name, it
-  # streams without a slot and therefore reports no flush position (receivelog.c, ReceiveXlogStream).
-  if [[ $(as_upstream 'SHOW synchronous_standby_names') == *'*'* ]]; then
-    options+=(--no-slot)
-  elif [ -n "$SLOT" ]; then
-    options+=(-S "$SLOT")
-  fi
-  # shellcheck disable=SC2086 # several options
-  as_postgres "$BIN/pg_basebackup" -d "$upstream application_name=rejoin.sh" -D "$DATA.rejoin-new" -c fast -X stream \
-    ${options[@]+"${options[@]}"} $COPY_OPTIONS
+  base_backup "$DATA.rejoin-new" ${options[@]+"${options[@]}"}
   for part in ${disks[@]+"${disks[@]}"}; do
     place=$(readlink -f "$part")
     as_postgres test -d "$place.rejoin-new" || continue # inside the data directory, or dropped on the primary
@@ -820,6 +854,27 @@ within_data() {
   done
 }
 
+# Prints pg_hosts.conf (version 19 and later), its includes, and the certificate, key and CA file that follow the host
+# names on each line.
+sni_files() {
+  local file
+  file=$(configured hosts_file)
+  included "${file:-${config%/*}/pg_hosts.conf}" | while IFS= read -r file; do
+    printf '%s\n' "$file"
+    [ ! -f "$file" ] || awk '
+      { sub(/\r$/, ""); line = line $0 }
+      sub(/\\$/, "", line) { next }
+      {
+        for (n = 1; n <= 4 && $1 !~ /^include(_dir|_if_exists)?$/ && match(line, /^[ \t]*("[^"]*"|,[ \t]*|[^ \t",#])+/); n++) {
+          field = substr(line, 1, RLENGTH); line = substr(line, RLENGTH + 1)
+          sub(/^[ \t]+/, "", field); gsub(/"/, "", field)
+          if (n > 1) print field
+        }
+        line = ""
+      }' "$file"
+  done
+}
+
 # Prints this server's configuration files in the data directory. The primary may have different files with these names.
 own_files() {
   local name file
@@ -828,6 +883,7 @@ own_files() {
     included "$config"
     included "$(configured hba_file)"
     included "$(configured ident_file)"
+    sni_files
     for name in ssl_cert_file ssl_key_file ssl_ca_file ssl_crl_file ssl_crl_dir ssl_dh_params_file krb_server_keyfile; do
       file=$(configured "$name")
       printf '%s\n' "${file#FILE:}"
@@ -835,22 +891,29 @@ own_files() {
   } | while IFS= read -r file; do within_data "$file"; done | sort -u
 }
 
-# Saves this server's configuration files. An interrupted run may have left the primary's files in place, so the files
-# that it saved are reused unless the server has started since.
-keep_settings() {
-  local file
+lock_data() {
   home=$(getent passwd "$owner" | cut -d : -f 6)
   as_postgres test -w "$home" || die "$owner cannot save the configuration in its home directory '$home'. Nothing was changed."
   kept=$home/.rejoin-$(cksum <<<"$DATA" | cut -d ' ' -f 1)
   as_postgres touch "$kept.lock"
   exec 9<"$kept.lock" # the server must not inherit this descriptor
   flock -n 9 || die "another rejoin.sh is running on $DATA. Nothing was changed."
+}
+
+# Saves this server's configuration files. An interrupted run may have left the primary's files in place, so the files
+# that it saved are reused unless the server has started since.
+keep_settings() {
+  local file
+  lock_data
   if is_there "$kept" && { [ "$kept" -nt "$DATA/postmaster.opts" ] || is_half_rewound; }; then
     say "an earlier run was interrupted; using the configuration that it saved in $kept"
     SLOT=${SLOT:-$(as_postgres sed -n "s/^primary_slot_name = '\(.*\)'$/\1/p" "$kept/postgresql.auto.conf")}
     ! is_there "$kept/.slot" || SLOT=${named_slot:-$(as_postgres cat "$kept/.slot")}
     return
   fi
+  # Otherwise every setting would read as empty, and the unarchived WAL and the certificates would be lost.
+  as_postgres "$BIN/postgres" -D "$DATA" -c "config_file=$config" -C port >/dev/null ||
+    die "PostgreSQL cannot read $config. Correct the error above. Nothing was changed."
   trap 'as_postgres rm -rf "$kept" "$kept.new"' EXIT # until something is changed
   as_postgres rm -rf "$kept" "$kept.new"
   as_postgres mkdir -m 700 "$kept.new"
@@ -884,8 +947,10 @@ restore_settings() {
     setting primary_slot_name "$SLOT"
   } | as_postgres tee "$DATA/postgresql.auto.conf" >/dev/null
   # Only a key owned by root may be group-readable, and the copy is not owned by root (manual, 19.9.1).
-  file=$DATA/$(within_data "$(configured ssl_key_file)")
-  [ ! -f "$file" ] || [ -L "$file" ] || as_postgres chmod 600 "$file"
+  while IFS= read -r file; do
+    file=$DATA/$(within_data "$file")
+    [ ! -f "$file" ] || [ -L "$file" ] || as_postgres chmod 600 "$file"
+  done < <(configured ssl_key_file && sni_files | xargs -r -d '\n' env -C "$DATA" grep -ls 'PRIVATE KEY' --)
   forget_targets
   # pg_rewind also copies the primary's .ready files. After a promotion this server would archive that WAL again, and an
   # archive_command that refuses to overwrite would fail forever (manual, 25.3.1).
@@ -908,17 +973,44 @@ forget_targets() {
 
 add_setting() { setting "$@" | as_postgres tee -a "$DATA/postgresql.auto.conf" >/dev/null; }
 
-node=$1
+# Copies the primary straight into the data directory, including any configuration files that are in the primary's.
+build_new_standby() {
+  local wanted
+  [ "$owner" != root ] || die "$DATA must belong to the user that runs PostgreSQL. Nothing was changed."
+  wanted=$(primary_version)
+  [[ $("$BIN/postgres" -V) == *") $wanted"[!0-9]* ]] || die "$primary runs PostgreSQL $wanted, but $BIN has another version. Nothing was changed."
+  lock_data
+  is_new_host || die "another rejoin.sh has filled $DATA. Nothing was changed."
+  as_postgres find "$DATA" -mindepth 1 -delete
+  as_postgres chmod 700 "$DATA"
+  [ -z "$SLOT" ] || reserve_wal
+  say "copying $primary to $DATA"
+  base_backup "$DATA" --label=rejoin.sh --write-recovery-conf
+  as_postgres rm -rf "$kept"
+  as_postgres mkdir -m 700 "$kept"
+  as_postgres touch "$kept/.own"
+  as_postgres cp "$DATA/postgresql.auto.conf" "$kept"
+  restore_settings
+  as_postgres rm -rf "$kept"
+  start_standby || die "$node failed to start. Check its log."
+  say "$node is a standby of $primary"
+}
+
+node=$1 primary=$2:$3
 address="host=$(quoted "$2") port=$(quoted "$3")"
 upstream="$REPLICATION $address"
 [[ $REPLICATION == *application_name* ]] || upstream+=" application_name=$(quoted "${4:-$node}")"
 find_server
 DATA=$(readlink -f "$DATA") # resolve symlinks
-find_disks
 named_slot=$SLOT
 SLOT=${SLOT:-$(configured primary_slot_name)}
+if is_new_host; then
+  build_new_standby
+  exit
+fi
+find_disks
 
-identity=$(identify) || die "cannot connect to $2:$3 as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner. Nothing was changed."
+identity=$(identify) || cannot_connect
 read -r system timeline <<<"$identity"
 read_control
 own=$(control 'Database system identifier')
@@ -927,6 +1019,9 @@ why_copied='REWIND is empty' is_copied=
 if is_half_rewound; then
   why_copied="an interrupted pg_rewind has left $DATA unusable"
   say "$why_copied. A base backup is required."
+  REWIND=
+elif [ -n "$rebuild" ]; then
+  why_copied='a rebuild needs one. To copy in place, stop the server and empty its data directory'
   REWIND=
 elif is_new_copy; then
   is_copied=yes
@@ -953,10 +1048,6 @@ if ! identify >/dev/null; then
 fi
 
 [ -z "$SLOT" ] || reserve_wal
-if [ -n "$SLOT" ] && ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
-  say "cannot create slot $SLOT on $2:$3. The standby will stream without a slot."
-  SLOT=
-fi
 saved_link=$kept/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
 find_fork || die "cannot read the timeline history of $2:$3. The server stays stopped."
 if [ -z "$is_copied" ] && ! is_half_rewound; then

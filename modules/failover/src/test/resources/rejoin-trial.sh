@@ -137,6 +137,13 @@ sql "$a" "alter system set synchronous_commit = on"
 sql "$a" "alter system set synchronous_standby_names = '\"failover-dashboard: nobody, fenced, synchronous_commit was remote_write, instead of ANY 1 (\"\"a\"\", \"\"b\"\")\"'"
 for file in server.key root.crt tls/host.crt; do echo a >"$a_data/$file"; done
 for file in server.key root.crl tls/host.crt; do echo b >"$here/b/$file"; done
+# PostgreSQL 19 selects certificates by host name. Earlier versions ignore these files.
+printf '%s\n' '# a comment' 'one.test, two.test "tls/sni one.crt" tls/sni.key "" "echo secret" off' 'include hosts.more' >"${a_config%/*}/pg_hosts.conf"
+printf '%s\n' "* tls/host.crt \\" ' tls/sni.key tls/sni-ca.crt # the default' >"${a_config%/*}/hosts.more"
+for file in 'sni one.crt' sni.key sni-ca.crt; do
+  echo 'PRIVATE KEY a' >"$a_data/tls/$file"
+  echo b | tee "$here/b/pg_hosts.conf" >"$here/b/tls/$file"
+done
 
 {
   [ "$layout" = debian ] && echo "CLUSTER=$version/a" || echo "DATA='$a_data'"
@@ -157,6 +164,12 @@ if [ "$layout" = debian ]; then
   sed "\$ a DATA='$here/b-elsewhere'" "$FAILOVER_REJOIN_CONF" >"$here/other.conf"
   ! FAILOVER_REJOIN_CONF=$here/other.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/other" 2>&1 || exit 1
   grep "b-elsewhere', but $version/a uses '$a_data'. Nothing was changed" "$here/other"
+fi
+if [ "$layout $way" = 'plain rewind' ]; then # an unreadable configuration must not count as an empty one
+  echo "unclosed = '" >"$a_data/conf.d/broken.conf"
+  ! "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
+  grep 'PostgreSQL cannot read.*Nothing was changed' "$here/refused"
+  rm "$a_data/conf.d/broken.conf"
 fi
 [ "$way" = namesake ] || chmod 555 "$here/disk" # as where the data directory's parent belongs to root
 if [ "$way" = copy ]; then
@@ -281,6 +294,8 @@ wait_for "$a" "select concat_ws(', ', current_setting('default_transaction_read_
   echo 'a has not its own certificate and key'
   exit 1
 }
+grep -q one.test "${a_config%/*}/pg_hosts.conf"
+[ "$(cat "$a_data"/tls/sni* | grep -c 'KEY a') $(stat -c %a "$a_data/tls/sni.key")" = '3 600' ]
 [ "$layout" != debian ] || [ ! -e "$a_data/postgresql.conf" ] || {
   echo "settings were left in a's data directory, where Debian has none"
   exit 1
@@ -311,4 +326,27 @@ if [ "$way" = removed ]; then # a standby that is too far behind, where pg_rewin
   "$here/rejoin.sh" node-a 127.0.0.1 "$b" | tee "$here/said"
   grep copying "$here/said"
   wait_for "$b" "select application_name || ' ' || state from pg_stat_replication" "node-a streaming"
+fi
+rebuild() {
+  "$here/rejoin.sh" node-a 127.0.0.1 "$b" "$1" --require base-backup | tee "$here/said"
+  grep copying "$here/said"
+  wait_for "$b" "select application_name || ' ' || state from pg_stat_replication" "$1 streaming"
+}
+if [ "$way" = removed ] || [ "$1 $2" = 'debian rewind' ]; then
+  echo COPY_OPTIONS=--no-sync >>"$FAILOVER_REJOIN_CONF"
+  [ "$way" != removed ] || rebuild healthy # a rebuild copies even a standby that is streaming
+  "$bin/pg_ctl" -D "$a_data" -m immediate stop >/dev/null
+  find "$a_data" -mindepth 1 -delete
+  ! "$here/rejoin.sh" node-a 127.0.0.1 "$b" || exit 1 # only a rebuild fills an empty directory
+  echo 'LABEL: nightly' >"$a_data/backup_label"
+  ! "$here/rejoin.sh" node-a 127.0.0.1 "$b" --require base-backup || exit 1
+  rm "$a_data/backup_label" # it was not deleted
+  if [ "$way" = removed ]; then
+    echo 'LABEL: rejoin.sh' >"$a_data/backup_label" # as after an interrupted copy
+    echo "START='$bin/pg_ctl -D $a_data -o -p$a -l $here/a.log -w start'" >>"$FAILOVER_REJOIN_CONF" # it gets b's port
+  else
+    sed -i '/# its own/d' "$a_config"
+  fi
+  rebuild new
+  wait_for "$a" "select string_agg(i::text, ' ') from t" 2
 fi
