@@ -72,6 +72,9 @@ public final class LabDashboard implements AutoCloseable {
     environment.put(
         "FAILOVER_REJOIN_COMMAND",
         RejoinScript.install(options.directory(), options.directory().resolve("liberty")));
+    environment.put(
+        "FAILOVER_RESTART_COMMAND",
+        RejoinScript.restartCommand(options.directory(), options.directory().resolve("liberty")));
     environment.put("FAILOVER_LAB_CONTROL", LabControlFile.in(options.directory()).toString());
     this.dashboardServer =
         DashboardServer.start(

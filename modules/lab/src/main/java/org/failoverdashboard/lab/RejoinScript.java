@@ -27,9 +27,16 @@ public final class RejoinScript {
       }
       Path place = directory.resolve(NAME);
       Files.copy(script, place, StandardCopyOption.REPLACE_EXISTING);
-      return "bash " + workingDirectory.relativize(place) + " {cluster} {node} {primary}";
+      return "bash " + workingDirectory.relativize(place) + " {cluster} {node} {primary} {mode}";
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + directory.resolve(NAME), e);
     }
+  }
+
+  /** Returns a value for {@code FAILOVER_RESTART_COMMAND} that uses the installed script. */
+  public static String restartCommand(Path directory, Path workingDirectory) {
+    return "/usr/bin/env bash "
+        + workingDirectory.relativize(directory.resolve(NAME))
+        + " {cluster} {node} - restart";
   }
 }

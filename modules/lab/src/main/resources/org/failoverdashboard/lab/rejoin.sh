@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# rejoin.sh CLUSTER NODE PRIMARY: asks the lab that owns this directory to make the node a standby of the primary.
-# Uses Bash sockets, because they are fast and curl may be missing.
+# rejoin.sh CLUSTER NODE PRIMARY [COMMAND]: asks the lab that owns this directory to make the node a standby of the primary.
+# COMMAND is rejoin, rebuild or restart. Uses Bash sockets, because they are fast and curl may be missing.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 port=$(sed -n 's/^port=//p' "$here/lab-control.properties")
 token=$(sed -n 's/^token=//p' "$here/lab-control.properties")
 
 exec 3<>"/dev/tcp/127.0.0.1/$port"
-printf 'POST /rejoin?cluster=%s&node=%s&primary=%s HTTP/1.0\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n' \
-  "$1" "$2" "$3" "$token" >&3
+printf 'POST /%s?cluster=%s&node=%s&primary=%s HTTP/1.0\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n' \
+  "${4:-rejoin}" "$1" "$2" "$3" "$token" >&3
 IFS= read -r status <&3
 tail -n 1 <&3
 [[ $status == *" 200 "* ]]

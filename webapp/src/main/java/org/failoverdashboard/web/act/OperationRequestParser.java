@@ -26,12 +26,12 @@ final class OperationRequestParser {
           "fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
     return new OperationService.Request(
-        cluster, kind, form.target(), overrides(form), form.reason());
+        cluster, kind, form.target(), overrides(form.override()), form.reason());
   }
 
-  private static List<String> overrides(OperationForm form) {
+  static List<String> overrides(@Nullable List<@Nullable String> sent) {
     List<String> lifts = new ArrayList<>();
-    List<@Nullable String> given = form.override() == null ? List.of() : form.override();
+    List<@Nullable String> given = sent == null ? List.of() : sent;
     for (int i = 0; i < given.size(); i++) {
       String lifted = given.get(i);
       if (lifted == null) {

@@ -2,7 +2,7 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.LIMITS;
+import static org.failoverdashboard.core.domain.MaintenanceRules.LIMITS;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
 

@@ -38,18 +38,6 @@ record ReadinessCheck(
   static final String RELOAD = ";\nSELECT pg_reload_conf()";
 
   /**
-   * Settings that must be at least as high on a standby as on its primary (PostgreSQL manual,
-   * 26.4.3 "Administrator's Overview").
-   */
-  static final List<String> LIMITS =
-      List.of(
-          "max_connections",
-          "max_worker_processes",
-          "max_wal_senders",
-          "max_prepared_transactions",
-          "max_locks_per_transaction");
-
-  /**
    * @param node the server it is about; empty for the whole cluster
    */
   record Hit(Optional<Node> node, String name, String value) {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.LIMITS;
+import static org.failoverdashboard.core.domain.MaintenanceRules.LIMITS;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
 
 import java.util.Comparator;

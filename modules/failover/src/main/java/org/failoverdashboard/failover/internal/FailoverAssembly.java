@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
@@ -35,6 +36,7 @@ import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.LostTransactionService;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
@@ -51,6 +53,11 @@ import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.lost.LostTransactionStore;
+import org.failoverdashboard.failover.internal.maintenance.DefaultMaintenanceJobService;
+import org.failoverdashboard.failover.internal.maintenance.JobContext;
+import org.failoverdashboard.failover.internal.maintenance.JobExecutor;
+import org.failoverdashboard.failover.internal.maintenance.JobStore;
+import org.failoverdashboard.failover.internal.maintenance.NodeInspector;
 import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
 import org.failoverdashboard.failover.internal.moves.RegionMoveExecutor;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore;
@@ -84,6 +91,7 @@ import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
@@ -143,6 +151,7 @@ public final class FailoverAssembly {
       MonitoringService watches,
       NodeConnections connections,
       Inventory inventory,
+      BiConsumer<InventoryEdit, Actor> editor,
       SecretCipher sealer,
       SwitchoverPermission authority,
       Optional<String> rejoinCommand,
@@ -192,6 +201,7 @@ public final class FailoverAssembly {
   private final DefaultRegionMoveService moves;
   private final RegionMoveExecutor regionMoveExecutor;
   private final DefaultSwitchoverScheduler appointments;
+  private final MaintenanceJobService maintenanceJobs;
   private final ConfiguredHooks hooks;
   private final RateLimitedErrorLog errors;
   private final PeriodicJobRunner jobs;
@@ -351,6 +361,13 @@ public final class FailoverAssembly {
             given.ids(),
             given.time(),
             ledger::hasBegun);
+    JobContext jobContext = jobContext();
+    this.maintenanceJobs = new DefaultMaintenanceJobService(jobContext);
+    JobExecutor jobExecutor =
+        new JobExecutor(
+            jobContext,
+            given.threads(),
+            (cluster, error) -> errors.failed("run a restart or rebuild", cluster, error));
     this.jobs =
         new PeriodicJobRunner(
             List.of(
@@ -363,6 +380,7 @@ public final class FailoverAssembly {
                 new Job("start scheduled switchovers", appointments::reconcile),
                 new Job("read the pending operations", supervisorRegistry::dispatchOperations),
                 new Job("rejoin former primaries", rejoinCoordinator::reconcile),
+                new Job("run restarts and rebuilds", jobExecutor::reconcile),
                 new Job("switch back after drills", drillSwitchback::submitDue),
                 new Job("check the fence command and hooks", () -> hooks.refresh(readiness)),
                 new Job("expire approval requests", approvals::expire),
@@ -451,13 +469,37 @@ public final class FailoverAssembly {
         .orElseGet(cluster::toString);
   }
 
+  private JobContext jobContext() {
+    return new JobContext(
+        new JobStore(given.database(), given.events(), emitter, lease),
+        new NodeInspector(given.connections(), new VirtualThreadExecutor(given.threads())),
+        given.inventory(),
+        given.editor(),
+        given.watches(),
+        snapshotFactory,
+        readiness,
+        operationService(),
+        clients,
+        given.hooks(),
+        rejoinCommand(),
+        lease,
+        emitter,
+        given.time());
+  }
+
+  public MaintenanceJobService maintenanceJobs() {
+    return maintenanceJobs;
+  }
+
+  private Optional<RejoinCommand> rejoinCommand() {
+    return given
+        .rejoinCommand()
+        .map(words ->
+            new RejoinCommand(words, given.rejoinLimit(), lostTransactions::save, given.time()));
+  }
+
   private RejoinCoordinator rejoiner() {
-    Optional<RejoinAction> rejoinAction =
-        given
-            .rejoinCommand()
-            .map(words ->
-                new RejoinCommand(words, given.rejoinLimit(), lostTransactions::save, given.time())
-                    .in(given.threads()));
+    Optional<RejoinAction> rejoinAction = rejoinCommand().map(it -> it.in(given.threads()));
     return new RejoinCoordinator(
         ledger,
         given.watches(),

@@ -23,6 +23,7 @@ import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LostTransactionService;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
@@ -35,6 +36,7 @@ import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -57,6 +59,7 @@ class FailoverBeans {
       MonitoringService watches,
       NodeConnections connections,
       Inventory inventory,
+      InventoryEditor editor,
       SecretCipher secretCipher,
       SwitchoverPermission switchoverPermission,
       @ConfigProperty(name = "failover.rejoin.command") Optional<String> rejoinCommand,
@@ -76,6 +79,8 @@ class FailoverBeans {
                 watches,
                 connections,
                 inventory,
+                (edit, actor) ->
+                    editor.edit(edit, new InventoryEditor.Options(false, false), actor),
                 secretCipher,
                 switchoverPermission,
                 rejoinCommand,
@@ -172,5 +177,11 @@ class FailoverBeans {
   @Singleton
   LostTransactionService lostTransactions(FailoverAssembly failover) {
     return failover.lostTransactions();
+  }
+
+  @Produces
+  @Singleton
+  MaintenanceJobService maintenanceJobs(FailoverAssembly failover) {
+    return failover.maintenanceJobs();
   }
 }

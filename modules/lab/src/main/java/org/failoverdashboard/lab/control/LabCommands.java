@@ -35,6 +35,8 @@ final class LabCommands {
       case "pause" -> Optional.of(pause(parameters));
       case "resume" -> Optional.of(resume(parameters));
       case "rejoin" -> Optional.of(rejoin(parameters));
+      case "rebuild" -> Optional.of(stop(parameters) + " " + rejoin(parameters));
+      case "restart" -> Optional.of(stop(parameters) + " " + start(parameters));
       case "fault" -> Optional.of(fault(parameters));
       case "heal" -> Optional.of(heal(parameters));
       case "simulate" -> Optional.of(simulations.begin(parameters));

@@ -13,6 +13,7 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.failover.api.ClientPaths;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
@@ -27,6 +28,7 @@ import org.failoverdashboard.monitoring.domain.ClusterMonitor;
 import org.failoverdashboard.monitoring.domain.StateChangeEvents;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -79,6 +81,7 @@ final class LabInstance implements AutoCloseable {
                 monitoring.watches(),
                 monitoring.connections(),
                 inventory,
+                (edit, actor) -> inventory.apply((InventoryEdit.Maintenance) edit, actor),
                 new PlaintextCipher(),
                 (_, _) -> true,
                 settings.rejoinCommand(),
@@ -194,6 +197,10 @@ final class LabInstance implements AutoCloseable {
     if (failoverTask != FailoverAssembly.FailoverTask.LEAD || !standsAside) {
       failover.perform(failoverTask);
     }
+  }
+
+  MaintenanceJobService maintenanceJobs() {
+    return failover.maintenanceJobs();
   }
 
   ClientPaths clientPaths() {

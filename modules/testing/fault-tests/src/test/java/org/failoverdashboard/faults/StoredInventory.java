@@ -13,11 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.fixtures.FixedInventory;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -26,6 +31,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.domain.DeclaredRouting;
@@ -44,6 +50,7 @@ final class StoredInventory extends FixedInventory {
   private final DataSource database;
   private final ControlDatabase control;
   private final Runnable changed;
+  private final AtomicLong edits = new AtomicLong();
   private final Map<ClusterId, PatroniApi> patroni = new ConcurrentHashMap<>();
   private final Map<ClusterId, DeclaredRouting> routing = new ConcurrentHashMap<>();
   private volatile List<Cluster> clusters = List.of();
@@ -91,10 +98,14 @@ final class StoredInventory extends FixedInventory {
 
   @Override
   public void refresh() {
+    long editsBefore = edits.get();
     try {
       List<Cluster> read = read();
       control.reportAvailable();
-      take(known -> read.stream().map(cluster -> newest(cluster, known)).toList());
+      take(known ->
+          edits.get() != editsBefore
+              ? known
+              : read.stream().map(cluster -> newest(cluster, known)).toList());
     } catch (SQLException unreadable) {
       control.reportUnavailable(String.valueOf(unreadable.getMessage()));
     }
@@ -109,6 +120,24 @@ final class StoredInventory extends FixedInventory {
                     ? in(cluster, term, primary)
                     : cluster)
             .toList());
+  }
+
+  void apply(InventoryEdit.Maintenance edit, Actor by) {
+    ControlSql.unchecked(() ->
+        Sql.update(
+            database,
+            """
+            update node set maintenance = ?, (maintenance_kind, maintenance_by, maintenance_at, maintenance_reason) =
+              (select ?, ?, now(), ? where ?) where name = ?
+            """,
+            edit.on(),
+            by.kind(),
+            by.name(),
+            edit.reason(),
+            edit.on(),
+            edit.node()));
+    edits.incrementAndGet();
+    refresh();
   }
 
   private void take(UnaryOperator<List<Cluster>> change) {
@@ -180,7 +209,7 @@ final class StoredInventory extends FixedInventory {
         connection.prepareStatement(
             """
             select id, name, region_code, replication_host, replication_port, promotion, priority,
-                   maintenance
+                   maintenance, maintenance_kind, maintenance_by, maintenance_at, maintenance_reason
             from node where cluster_id = ? order by priority desc, name
             """)) {
       statement.setObject(1, cluster);
@@ -208,7 +237,13 @@ final class StoredInventory extends FixedInventory {
         new HostPort(row.getString(4), row.getInt(5)),
         Promotion.valueOf(row.getString(6)),
         row.getInt(7),
-        row.getBoolean(8));
+        row.getBoolean(8),
+        row.getString(9) == null
+            ? null
+            : new Suspension(
+                new Actor(row.getString(9), row.getString(10)),
+                Sql.instant(row, "maintenance_at"),
+                row.getString(12)));
   }
 
   private static Policy policy(String json) throws SQLException {

@@ -13,7 +13,7 @@ import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a command without a shell, with a timeout and bounded output. */
-final class HookProcess {
+public final class HookProcess {
 
   /** The end of the output is kept, because errors are printed last. */
   static final int OUTPUT_BYTES = 4_096;
@@ -28,14 +28,15 @@ final class HookProcess {
    * @param exitCode null if the command did not exit by itself
    * @param outcome a verb phrase, such as "timed out"
    */
-  record Result(@Nullable Integer exitCode, String outcome, Duration duration, String output) {
+  public record Result(
+      @Nullable Integer exitCode, String outcome, Duration duration, String output) {
 
-    boolean succeeded() {
+    public boolean succeeded() {
       return exitCode != null && exitCode == 0;
     }
 
     /** Returns the outcome, and the last output line of a failure. */
-    String summary() {
+    public String summary() {
       String line = output.substring(output.lastIndexOf('\n') + 1);
       int length = Math.min(SUMMARY_CHARACTERS, line.codePointCount(0, line.length()));
       return succeeded() || line.isEmpty()
@@ -56,7 +57,8 @@ final class HookProcess {
   /**
    * @param proceed polled before and during the command; false cancels it
    */
-  static Result run(List<String> arguments, Duration timeout, BooleanSupplier proceed, Time time)
+  public static Result run(
+      List<String> arguments, Duration timeout, BooleanSupplier proceed, Time time)
       throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
     // The settings include passwords and keys, and the output is shown to users.

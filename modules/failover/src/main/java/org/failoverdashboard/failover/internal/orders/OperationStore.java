@@ -169,11 +169,32 @@ public final class OperationStore {
           "Operation %s of %s is pending or running. Wait for it to finish."
               .formatted(busy, entry.cluster().name()));
     }
+    if (entry.kind() == Operation.Kind.SWITCHOVER || entry.kind() == Operation.Kind.DRILL) {
+      requireNoRollingRestart(connection, entry);
+    }
     if (entry.risk() != null) {
       requireNoneWaits(connection, entry.cluster());
     }
     insert(connection, entry);
     return entry.id();
+  }
+
+  /** The keys of a restart's own switchovers start with its id. */
+  private static void requireNoRollingRestart(Connection connection, Entry entry)
+      throws SQLException {
+    String job =
+        Sql.first(
+            connection,
+            "select id from maintenance_job where cluster_id = ? and ended_at is null and request ->> 'kind' = 'RESTART'",
+            row -> row.getString(1),
+            entry.cluster().id().value());
+    if (job != null && !String.valueOf(entry.key()).startsWith(job)) {
+      throw new InventoryConflictException(
+          "",
+          "A rolling restart of "
+              + entry.cluster().name()
+              + " is running. Wait for it, or cancel it.");
+    }
   }
 
   private static void requireNoneWaits(Connection connection, Cluster cluster) throws SQLException {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
@@ -42,6 +43,7 @@ public final class RejoinCommand {
   /** Too many arguments for a rejoin.sh that cannot save. It then only prints its usage. */
   private static final List<String> REQUIRE_SAVE = List.of("--require", "save-diverged");
 
+  private static final List<String> REQUIRE_BACKUP = List.of("--require", "base-backup");
   private static final String USAGE = "NODE PRIMARY_HOST PRIMARY_PORT";
 
   /** Stores the lost-transactions report that a rejoin printed. */
@@ -88,7 +90,7 @@ public final class RejoinCommand {
     return template.contains(STANDBY_NAME);
   }
 
-  List<String> arguments(Request request) {
+  List<String> arguments(Request request, boolean rebuild) {
     Node node = request.node();
     Node primary = request.primary();
     String applicationName = request.applicationName();
@@ -97,6 +99,8 @@ public final class RejoinCommand {
         Map.of(
             STANDBY_NAME,
             plain ? applicationName : node.name(),
+            "{mode}",
+            rebuild ? "rebuild" : "rejoin",
             "{cluster}",
             request.cluster().name(),
             "{node}",
@@ -113,13 +117,19 @@ public final class RejoinCommand {
             Integer.toString(primary.replicationAddress().port()));
     return Stream.concat(
             template.stream().map(word -> filled(word, values)),
-            requiresSave(request) ? REQUIRE_SAVE.stream() : Stream.empty())
+            requirement(request, rebuild).stream())
         .toList();
   }
 
   /** Other commands keep their arguments, because additional ones could break them. */
-  private boolean requiresSave(Request request) {
-    return request.mustSave() && CALLS_SCRIPT.matcher(String.join(" ", template)).find();
+  private List<String> requirement(Request request, boolean rebuild) {
+    if (!CALLS_SCRIPT.matcher(String.join(" ", template)).find()) {
+      return List.of();
+    }
+    if (rebuild) {
+      return REQUIRE_BACKUP;
+    }
+    return request.mustSave() ? REQUIRE_SAVE : List.of();
   }
 
   private static String filled(String word, Map<String, String> values) {
@@ -130,22 +140,46 @@ public final class RejoinCommand {
     return filled;
   }
 
+  public Duration limit() {
+    return limit;
+  }
+
+  /**
+   * Replaces the node's data with a base backup.
+   *
+   * @param proceed polled during the command; false stops it
+   */
+  public Result rebuild(Request request, BooleanSupplier proceed) throws InterruptedException {
+    return run(request, true, proceed);
+  }
+
   Result run(Request request) throws InterruptedException {
+    return run(request, false, () -> true);
+  }
+
+  private Result run(Request request, boolean rebuild, BooleanSupplier proceed)
+      throws InterruptedException {
     try {
-      Process process = new ProcessBuilder(arguments(request)).redirectErrorStream(true).start();
+      Process process =
+          new ProcessBuilder(arguments(request, rebuild)).redirectErrorStream(true).start();
       process.getOutputStream().close();
-      return await(process, request);
+      return await(process, request, rebuild, proceed);
     } catch (IOException notStarted) {
       return new Result(false, "cannot start the command: " + notStarted.getMessage());
     }
   }
 
-  private Result await(Process process, Request request) throws IOException, InterruptedException {
+  private Result await(Process process, Request request, boolean rebuild, BooleanSupplier proceed)
+      throws IOException, InterruptedException {
     RejoinOutput printed = new RejoinOutput(lines -> reports.save(request, lines));
     long begun = time.nanoTime();
     try {
       while (!process.waitFor(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
         readAvailable(process.getInputStream(), printed);
+        if (!proceed.getAsBoolean()) {
+          stop(process);
+          return new Result(false, "it was canceled");
+        }
         if (time.nanoTime() - begun >= limit.toNanos()) {
           stop(process);
           return new Result(false, "timed out after " + limit);
@@ -159,7 +193,9 @@ public final class RejoinCommand {
     String output = printed.finish();
     boolean succeeded = process.exitValue() == 0;
     return new Result(
-        succeeded, output, !succeeded && requiresSave(request) && output.contains(USAGE));
+        succeeded,
+        output,
+        !succeeded && !requirement(request, rebuild).isEmpty() && output.contains(USAGE));
   }
 
   private static void readAvailable(InputStream output, RejoinOutput printed) throws IOException {

@@ -40,7 +40,7 @@ class RejoinCommandTest {
   void substitutesPlaceholdersWithoutSplitting() {
     RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
 
-    assertThat(command.arguments(request("pg_old", true)))
+    assertThat(command.arguments(request("pg_old", true), false))
         .containsExactly("ssh", "old.example", "rejoin", "new.example:5402");
   }
 
@@ -48,9 +48,10 @@ class RejoinCommandTest {
   void omitsNameWithShellMetacharacters() {
     RejoinCommand command = command("rejoin {application_name}");
 
-    assertThat(command.arguments(request("15/main", true))).containsExactly("rejoin", "15/main");
+    assertThat(command.arguments(request("15/main", true), false))
+        .containsExactly("rejoin", "15/main");
     for (String name : new String[] {"db us", "$(id)", "a;b", "-x", "*", ""}) {
-      assertThat(command.arguments(request(name, true))).containsExactly("rejoin", "old");
+      assertThat(command.arguments(request(name, true), false)).containsExactly("rejoin", "old");
     }
   }
 
@@ -140,6 +141,20 @@ class RejoinCommandTest {
       assertThat(command.run(request("old", true)).outdated()).isTrue();
       assertThat(command.run(request("old", false)).succeeded()).isTrue();
     }
+  }
+
+  @Test
+  @Timeout(20)
+  void rebuildRequestsABaseBackupAndCanBeCanceled() throws InterruptedException {
+    RejoinAction.Request request = request("old", true);
+
+    assertThat(
+            command("echo {mode} {primary_host} {primary_port}")
+                .rebuild(request, () -> true)
+                .output())
+        .isEqualTo("rebuild new.example 5402 --require base-backup");
+    assertThat(command("sleep 60").rebuild(request, () -> false))
+        .isEqualTo(new Result(false, "it was canceled"));
   }
 
   private RejoinAction.Request request(String applicationName, boolean mustSave) {

@@ -11,7 +11,8 @@ public enum Hook {
   FENCE_TEST("fence test command"),
   BEFORE_PROMOTION("before-promotion hook"),
   AFTER_PROMOTION("after-promotion hook"),
-  AFTER_FAILURE("after-failure hook");
+  AFTER_FAILURE("after-failure hook"),
+  RESTART("restart command");
 
   private final String label;
 
@@ -31,13 +32,13 @@ public enum Hook {
   public List<String> placeholders() {
     Stream<String> specific =
         switch (this) {
-          case FENCE, FENCE_TEST -> ofNode("node");
+          case FENCE, FENCE_TEST, RESTART -> ofNode("node");
           case BEFORE_PROMOTION, AFTER_PROMOTION ->
               Stream.concat(ofNode("old_primary"), ofNode("new_primary"));
           case AFTER_FAILURE -> Stream.concat(ofNode("old_primary"), Stream.of("rule"));
         };
     Stream<String> common =
-        this == FENCE_TEST
+        this == FENCE_TEST || this == RESTART
             ? Stream.of("cluster")
             : Stream.of("cluster", "operation", "incident", "term");
     return Stream.concat(common, specific).toList();

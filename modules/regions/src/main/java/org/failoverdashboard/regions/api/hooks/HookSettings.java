@@ -17,14 +17,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Parses the fence command and hook settings, for the launcher's check and for the server. */
+/** Parses the fence, restart and hook commands, for the launcher's check and for the server. */
 public final class HookSettings {
 
   private static final String FENCE_TIMEOUT = "FAILOVER_FENCE_TIMEOUT";
   private static final String HOOK_TIMEOUT = "FAILOVER_HOOK_TIMEOUT";
+  private static final String RESTART_TIMEOUT = "FAILOVER_RESTART_TIMEOUT";
   private static final String FOR_CLUSTER = "_FOR_";
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_RESTART_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration MAX_RESTART_TIMEOUT = Duration.ofHours(4);
   private static final Pattern CLUSTER_SUFFIX = Pattern.compile(FOR_CLUSTER + "[A-Z0-9_]+$");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([\\w-]+)}");
 
@@ -32,6 +35,7 @@ public final class HookSettings {
   private final Map<String, List<String>> commands = new TreeMap<>();
 
   private final Map<String, Duration> timeouts = new HashMap<>();
+  private final boolean empty;
 
   /**
    * @param settings by environment variable name; unrelated ones are ignored
@@ -47,24 +51,28 @@ public final class HookSettings {
       }
     });
     commands.forEach(this::rejectFenceAsTest);
+    empty =
+        commands.keySet().stream().allMatch(name -> baseName(name).equals(Hook.RESTART.setting()));
   }
 
   /** Returns the setting names without a cluster suffix. */
   public static Stream<String> names() {
     return Stream.concat(
-        Stream.of(Hook.values()).map(Hook::setting), Stream.of(FENCE_TIMEOUT, HOOK_TIMEOUT));
+        Stream.of(Hook.values()).map(Hook::setting),
+        Stream.of(FENCE_TIMEOUT, HOOK_TIMEOUT, RESTART_TIMEOUT));
   }
 
   public static boolean isSetting(String name) {
     return names().anyMatch(baseName(name)::equals);
   }
 
+  /** Whether no command takes part in failovers. */
   public boolean isEmpty() {
-    return commands.isEmpty();
+    return empty;
   }
 
   public boolean has(Hook hook, String cluster) {
-    return !isEmpty() && !template(hook, cluster).isEmpty();
+    return (hook == Hook.RESTART || !empty) && !template(hook, cluster).isEmpty();
   }
 
   /** Fills in the placeholders. A value never adds an argument and is not expanded again. */
@@ -79,9 +87,16 @@ public final class HookSettings {
   }
 
   public Duration timeout(Hook hook, String cluster) {
-    String name = hook == Hook.FENCE || hook == Hook.FENCE_TEST ? FENCE_TIMEOUT : HOOK_TIMEOUT;
+    String name =
+        switch (hook) {
+          case FENCE, FENCE_TEST -> FENCE_TIMEOUT;
+          case RESTART -> RESTART_TIMEOUT;
+          case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE -> HOOK_TIMEOUT;
+        };
     return timeouts.getOrDefault(
-        name + suffix(cluster), timeouts.getOrDefault(name, DEFAULT_TIMEOUT));
+        name + suffix(cluster),
+        timeouts.getOrDefault(
+            name, hook == Hook.RESTART ? DEFAULT_RESTART_TIMEOUT : DEFAULT_TIMEOUT));
   }
 
   /** Returns the commands that are set for a cluster other than the given ones. */
@@ -188,11 +203,12 @@ public final class HookSettings {
   }
 
   private static Duration parseTimeout(String name, String text) {
+    Duration max = baseName(name).equals(RESTART_TIMEOUT) ? MAX_RESTART_TIMEOUT : MAX_TIMEOUT;
     String error =
-        "%s must be a duration from PT1S to %s, but is \"%s\".".formatted(name, MAX_TIMEOUT, text);
+        "%s must be a duration from PT1S to %s, but is \"%s\".".formatted(name, max, text);
     try {
       Duration timeout = Duration.parse(text);
-      if (timeout.toSeconds() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      if (timeout.toSeconds() < 1 || timeout.compareTo(max) > 0) {
         throw new IllegalArgumentException(error);
       }
       return timeout;

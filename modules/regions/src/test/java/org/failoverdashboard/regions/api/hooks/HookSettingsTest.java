@@ -67,4 +67,20 @@ class HookSettingsTest {
         .hasMessageStartingWith(name)
         .hasMessageContaining(message);
   }
+
+  @Test
+  void restartCommandHasItsOwnTimeoutAndNoPartInFailovers() {
+    HookSettings settings =
+        new HookSettings(
+            Map.of(
+                "FAILOVER_RESTART_COMMAND",
+                "/restart {node}",
+                "FAILOVER_RESTART_TIMEOUT_FOR_BIG",
+                "PT1H"));
+
+    assertThat(settings.has(Hook.RESTART, "orders")).isTrue();
+    assertThat(settings.isEmpty()).isTrue();
+    assertThat(settings.timeout(Hook.RESTART, "orders")).hasMinutes(10);
+    assertThat(settings.timeout(Hook.RESTART, "big")).hasHours(1);
+  }
 }

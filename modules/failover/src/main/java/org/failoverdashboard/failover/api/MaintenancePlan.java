@@ -1,0 +1,17 @@
+package org.failoverdashboard.failover.api;
+
+import java.util.List;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+
+/**
+ * What a job would do now.
+ *
+ * @param blockers why it cannot start; empty if it can
+ */
+public record MaintenancePlan(List<JobStep> steps, List<String> blockers, List<String> warnings) {
+  public MaintenancePlan {
+    steps = List.copyOf(steps);
+    blockers = List.copyOf(blockers);
+    warnings = List.copyOf(warnings);
+  }
+}

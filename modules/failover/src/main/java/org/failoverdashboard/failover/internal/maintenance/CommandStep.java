@@ -1,0 +1,334 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.domain.MaintenanceRules;
+import org.failoverdashboard.core.domain.StandbyNameResolver;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.CopyProgress;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
+import org.failoverdashboard.failover.internal.hooks.HookProcess;
+import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
+import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
+import org.failoverdashboard.failover.internal.servers.RejoinCommand;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * Runs the restart or rejoin command for one node, which is in maintenance until it has caught up.
+ *
+ * <p>Invariant: only a user repeats a command. A new leader instance waits for the effect of its
+ * predecessor's command, which may still be running on the host.
+ */
+final class CommandStep {
+  private static final Logger LOG = System.getLogger(CommandStep.class.getName());
+
+  /**
+   * How long a restart in place may keep the primary down before failover and alerts apply again.
+   */
+  private static final Duration MAX_DOWNTIME = Duration.ofMinutes(1);
+
+  /** How long a node may refuse connections after its command has succeeded. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+  private final JobContext context;
+  private final JobRun run;
+  private final StepAction action;
+  private final String name;
+  private final String cluster;
+  private long polledNanos;
+  private long primaryAliveNanos;
+
+  CommandStep(JobContext context, JobRun run) {
+    this.context = context;
+    this.run = run;
+    this.action = run.step().action();
+    this.name = run.step().node();
+    this.cluster = run.stored().job().cluster();
+    this.polledNanos = context.time().nanoTime();
+    this.primaryAliveNanos = polledNanos;
+  }
+
+  void execute() throws SQLException, InterruptedException {
+    if (run.step().state() == StepState.PENDING) {
+      run.await(JobRun.READY_TIMEOUT, this::blocker);
+      if (action != StepAction.REBUILD && !prepareRestart()) {
+        run.recordOutput("Skipped, because no restart is pending.");
+        return;
+      }
+      startMaintenance();
+      runCommand();
+    } else if (run.step().state() == StepState.RUNNING) {
+      awaitEarlierCommand();
+    }
+    run.enter(StepState.VERIFYING, run.progress());
+    verify();
+  }
+
+  /** Returns false if the node no longer needs a restart, as after a rejoin. */
+  private boolean prepareRestart() throws SQLException, InterruptedException {
+    run.awaitCatchUp(
+        timeout(),
+        node -> !node.maintenance() && !(run.progress().retry() && node.name().equals(name)));
+    Inspection node = run.checkSettings().get(name);
+    return !run.stored().request().pendingOnly()
+        || run.progress().retry()
+        || node == null
+        || !node.version().pendingRestart().isEmpty();
+  }
+
+  private Optional<String> blocker(ClusterObservations seen) throws SQLException {
+    NodeObservations node = run.node(seen);
+    if (action != StepAction.REBUILD
+        && node.node().maintenance()
+        && !MaintenanceJob.holds(node.node())) {
+      throw new StepException(
+          "A user has put " + name + " in maintenance. End it, then resume the job.");
+    }
+    if (context.snapshots().rejoining().contains(node.node().id())) {
+      return Optional.of("The rejoin command is already running for " + name + ".");
+    }
+    return run.blocker(seen)
+        .or(() ->
+            action == StepAction.RESTART_PRIMARY
+                ? Optional.empty()
+                : MaintenanceRules.quorumBlocker(seen, node));
+  }
+
+  private void startMaintenance() throws SQLException, InterruptedException {
+    if (!run.node(run.observe().observations()).node().maintenance()) {
+      context
+          .editor()
+          .accept(
+              new InventoryEdit.Maintenance(cluster, name, true, run.step().description()),
+              MaintenanceJob.ACTOR);
+    }
+    // Only now can no failover or switchover choose the node, so the blockers are checked again.
+    run.await(
+        JobRun.READY_TIMEOUT,
+        seen -> {
+          NodeObservations node = run.node(seen);
+          if (!node.node().maintenance()) {
+            return Optional.of(name + " is not in maintenance yet.");
+          }
+          return action != StepAction.RESTART_PRIMARY
+                  && MaintenanceRules.awaitsRemovalFromQuorum(seen, node)
+              ? Optional.of(name + " is still a synchronous standby.")
+              : blocker(seen);
+        });
+  }
+
+  private void runCommand() throws SQLException, InterruptedException {
+    ClusterObservations seen = run.observe().observations();
+    NodeObservations node = run.node(seen);
+    try {
+      if (action == StepAction.RESTART_PRIMARY) {
+        context.poolers().pause(seen.cluster(), null);
+      }
+      run.enter(
+          StepState.RUNNING,
+          run.progress()
+              .withServerStart(node.lastKnown().map(ServerState::startedAt).orElse(null)));
+      if (action == StepAction.REBUILD) {
+        rebuild(seen, node);
+      } else {
+        restart(node.node());
+      }
+    } catch (NodeOperationException notPaused) {
+      throw new StepException("The poolers could not be paused: " + notPaused.reason() + ".");
+    } finally {
+      if (action == StepAction.RESTART_PRIMARY) {
+        context.poolers().resume(seen.cluster().id());
+      }
+    }
+  }
+
+  private void restart(Node node) throws InterruptedException {
+    Map<String, String> values = new HashMap<>(Hook.values("node", node));
+    values.put("cluster", cluster);
+    HookProcess.Result result =
+        HookProcess.run(
+            context.commands().arguments(Hook.RESTART, cluster, values),
+            timeout(),
+            this::whileRunning,
+            context.time());
+    run.recordOutput(result.output());
+    if (!result.succeeded()) {
+      throw new StepException("The restart command " + result.summary());
+    }
+  }
+
+  private void rebuild(ClusterObservations seen, NodeObservations node)
+      throws InterruptedException {
+    RejoinAction.Result result =
+        context
+            .rejoin()
+            .orElseThrow()
+            .rebuild(
+                new RejoinAction.Request(
+                    seen.cluster(),
+                    node.node(),
+                    seen.primary().orElseThrow().node(),
+                    StandbyNameResolver.of(node, seen),
+                    null,
+                    true),
+                this::whileRunning);
+    run.recordOutput(result.output());
+    if (result.outdated()) {
+      throw new StepException(
+          "rejoin.sh on "
+              + node.node().address().host()
+              + " is too old for a rebuild. Nothing was changed. Install the current version.");
+    }
+    if (!result.succeeded()) {
+      String output = Objects.requireNonNull(run.step().output());
+      throw new StepException(
+          "The rejoin command did not complete: " + output.substring(output.lastIndexOf('\n') + 1));
+    }
+  }
+
+  /**
+   * Returns whether the command may continue. A restart always may: stopping it could leave
+   * packages half installed.
+   */
+  private boolean whileRunning() {
+    if (run.passed(polledNanos, Duration.ofSeconds(1)) && context.leadership().leading()) {
+      try {
+        releaseForFailover();
+        reportCopy();
+      } catch (SQLException | RuntimeException error) {
+        LOG.log(
+            Level.DEBUG, "Cannot update the job of " + cluster + "; its command continues", error);
+      }
+      polledNanos = context.time().nanoTime();
+    }
+    return action != StepAction.REBUILD || !run.isCanceled();
+  }
+
+  /** Maintenance can block a failover, which must not wait for a slow restart command. */
+  private void releaseForFailover() {
+    if (run.observe().diagnosis().kind() != Diagnosis.Kind.PRIMARY_DEAD) {
+      primaryAliveNanos = context.time().nanoTime();
+    } else if (action == StepAction.RESTART
+        || (action == StepAction.RESTART_PRIMARY && run.passed(primaryAliveNanos, MAX_DOWNTIME))) {
+      run.releaseNodes();
+    }
+  }
+
+  private void reportCopy() throws SQLException {
+    if (action == StepAction.REBUILD) {
+      Optional<CopyProgress> copy =
+          run.observe()
+              .observations()
+              .primary()
+              .flatMap(it -> context.inspector().copyProgress(it.node(), elapsed()));
+      run.report(
+          copy.map(CommandStep::describe).orElse("the rejoin command is running."),
+          copy.orElse(null));
+    }
+  }
+
+  private static String describe(CopyProgress copy) {
+    Long total = copy.bytesTotal();
+    return "%s, copied %s%s."
+        .formatted(
+            copy.phase(),
+            UnitFormat.bytes(copy.bytesDone()),
+            total == null ? "" : " of " + UnitFormat.bytes(total));
+  }
+
+  private void awaitEarlierCommand() throws SQLException, InterruptedException {
+    run.await(
+        Collections.max(List.of(START_TIMEOUT, timeout().minus(elapsed()))),
+        seen -> {
+          releaseForFailover();
+          return hasRestarted(run.node(seen))
+              ? Optional.empty()
+              : Optional.of(
+                  "A previous leader instance started the command, and "
+                      + name
+                      + " has not restarted yet.");
+        });
+    run.recordOutput("The output and exit code are unknown, because the leader instance changed.");
+  }
+
+  private void verify() throws SQLException, InterruptedException {
+    long ended = context.time().nanoTime();
+    run.await(
+        timeout(),
+        seen -> {
+          NodeObservations node = run.node(seen);
+          if (node.respondedSince(ended)) {
+            if (!hasRestarted(node)) {
+              throw new StepException(
+                  "The command succeeded, but PostgreSQL on "
+                      + name
+                      + " was not restarted. Check the command.");
+            }
+            return Optional.empty();
+          }
+          FailureKind failure =
+              node.failure().map(ProbeResult.Failed::kind).orElse(FailureKind.TIMED_OUT);
+          if (failure.meaning() != FailureKind.Meaning.ALIVE && run.passed(ended, START_TIMEOUT)) {
+            throw new StepException(
+                "The command succeeded, but "
+                    + name
+                    + " "
+                    + failure.description()
+                    + ". Check its log.");
+          }
+          return Optional.of(name + " " + failure.description() + ".");
+        });
+    if (action == StepAction.RESTART_PRIMARY) {
+      run.releaseNodes();
+      run.awaitCatchUp(timeout(), node -> !node.maintenance());
+      return;
+    }
+    NodeObservations node = run.node(run.observe().observations());
+    if (node.current().filter(it -> !it.inRecovery()).isPresent()) {
+      // Ending the maintenance lets the supervisor fence it.
+      throw new StepException(
+          name + " started as a primary. Check that the command keeps standby.signal.");
+    }
+    if (!MaintenanceRules.isDelayed(node)) {
+      run.awaitCatchUp(timeout(), it -> it.name().equals(name));
+    }
+  }
+
+  private boolean hasRestarted(NodeObservations node) {
+    return node.current()
+        .filter(it -> !it.startedAt().equals(run.progress().serverStart()))
+        .isPresent();
+  }
+
+  private Duration elapsed() {
+    return Duration.between(Objects.requireNonNull(run.step().startedAt()), context.time().now());
+  }
+
+  private Duration timeout() {
+    return context
+        .rejoin()
+        .filter(_ -> action == StepAction.REBUILD)
+        .map(RejoinCommand::limit)
+        .orElseGet(() -> context.commands().timeout(Hook.RESTART, cluster));
+  }
+}

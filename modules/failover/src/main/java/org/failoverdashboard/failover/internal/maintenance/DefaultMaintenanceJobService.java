@@ -1,0 +1,230 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.unchecked;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.core.domain.RecordMaps;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
+import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
+import org.failoverdashboard.failover.api.MaintenancePlan;
+import org.failoverdashboard.failover.api.NodeVersion;
+import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.maintenance.JobStore.StoredJob;
+import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
+
+/** Validates and stores requests for maintenance jobs. */
+public final class DefaultMaintenanceJobService implements MaintenanceJobService {
+  private static final String BUSY =
+      "Another restart or rebuild of this cluster is running. Wait for it, or cancel it.";
+
+  /** Limits the connections that open pages cause. */
+  private static final Duration VERSIONS_MAX_AGE = Duration.ofSeconds(5);
+
+  private record Versions(
+      long readNanos, List<Optional<Instant>> serverStarts, List<NodeVersion> nodes) {}
+
+  private final JobContext context;
+  private final JobStore store;
+  private final Map<ClusterId, Versions> versions = new ConcurrentHashMap<>();
+
+  public DefaultMaintenanceJobService(JobContext context) {
+    this.context = context;
+    this.store = context.store();
+  }
+
+  @Override
+  public MaintenancePlan plan(String cluster, JobRequest request) {
+    return planNew(observe(cluster), request);
+  }
+
+  private MaintenancePlan planNew(ClusterObservations seen, JobRequest request) {
+    return jobs(seen.cluster().name()).stream().anyMatch(it -> it.endedAt() == null)
+        ? new MaintenancePlan(List.of(), List.of(BUSY), List.of())
+        : new JobPlanner(context, request, seen).plan(null);
+  }
+
+  @Override
+  public MaintenanceJob start(
+      String cluster, JobRequest request, Actor by, @Nullable String idempotencyKey) {
+    IdempotentRequest sender =
+        new IdempotentRequest(
+            by,
+            idempotencyKey,
+            HexFormat.of().formatHex(Sha256.of(cluster + " " + RecordMaps.write(request))));
+    return job(
+        cluster,
+        unchecked(() -> store.findRepeated(sender))
+            .orElseGet(() -> insert(observe(cluster), request, sender)));
+  }
+
+  private UUID insert(ClusterObservations seen, JobRequest request, IdempotentRequest sender) {
+    List<JobStep> steps = stepsOf(planNew(seen, request));
+    String primary = seen.primary().orElseThrow().node().name();
+    UUID id = context.emitter().newId();
+    DomainEvent event =
+        context.event(
+            seen.cluster().name(),
+            "cluster.job_requested",
+            id,
+            request.kind(),
+            sender.by(),
+            request.reason());
+    return unchecked(() ->
+        store.insert(
+                id,
+                seen.cluster().id(),
+                request,
+                JobProgress.of(primary, primary, steps, false),
+                sender,
+                event)
+            ? id
+            : store.findRepeated(sender).orElseThrow(() -> conflict(BUSY)));
+  }
+
+  @Override
+  public MaintenanceJob cancel(String cluster, UUID id, Actor by, @Nullable String reason) {
+    DomainEvent event =
+        context.event(
+            cluster,
+            "cluster.job_cancel_requested",
+            id,
+            job(cluster, id).kind(),
+            by,
+            ReasonValidator.required(reason));
+    unchecked(() -> store.cancel(id, event));
+    MaintenanceJob job = job(cluster, id);
+    if (job.state() == JobState.COMPLETED) {
+      throw conflict("The job is already complete.");
+    }
+    return job;
+  }
+
+  @Override
+  public MaintenanceJob resume(String cluster, UUID id, Actor by, @Nullable String reason) {
+    StoredJob failed = find(cluster, id);
+    DomainEvent event =
+        context.event(
+            cluster,
+            "cluster.job_resumed",
+            id,
+            failed.job().kind(),
+            by,
+            ReasonValidator.required(reason));
+    if (failed.job().state() != JobState.FAILED) {
+      throw conflict(
+          "Only a failed job can be resumed. This job is "
+              + failed.job().state().name().toLowerCase(Locale.ROOT)
+              + ".");
+    }
+    ClusterObservations seen = observe(cluster);
+    JobPlanner.clusterBlocker(context, failed.job().kind(), seen)
+        .ifPresent(blocker -> {
+          throw conflict(blocker);
+        });
+    JobProgress before = failed.progress();
+    String primary = seen.primary().orElseThrow().node().name();
+    boolean samePrimary = primary.equals(before.primary());
+    List<JobStep> steps = new ArrayList<>(before.completed());
+    steps.addAll(
+        samePrimary
+            ? before.remaining().stream().map(it -> it.action().on(it.node())).toList()
+            : stepsOf(new JobPlanner(context, failed.request(), seen).plan(before)));
+    if (!unchecked(
+        () ->
+            store.resume(
+                failed,
+                JobProgress.of(before.originalPrimary(), primary, steps, samePrimary),
+                event))) {
+      throw conflict(BUSY);
+    }
+    return job(cluster, id);
+  }
+
+  @Override
+  public MaintenanceJob job(String cluster, UUID id) {
+    return find(cluster, id).job();
+  }
+
+  @Override
+  public List<MaintenanceJob> jobs(String cluster) {
+    return unchecked(() -> store.newest(idOf(cluster))).stream().map(StoredJob::job).toList();
+  }
+
+  @Override
+  public List<NodeVersion> versions(String cluster) {
+    ClusterObservations seen =
+        context.monitoring().cluster(idOf(cluster)).map(ClusterObserved::observations).orElse(null);
+    if (seen == null) {
+      return List.of();
+    }
+    long now = context.time().nanoTime();
+    versions.values().removeIf(it -> now - it.readNanos() > VERSIONS_MAX_AGE.toNanos());
+    List<Optional<Instant>> starts =
+        seen.nodes().stream().map(it -> it.current().map(ServerState::startedAt)).toList();
+    Versions known = versions.get(seen.cluster().id());
+    if (known == null || !known.serverStarts().equals(starts)) {
+      known =
+          new Versions(
+              now,
+              starts,
+              context.inspector().inspect(seen).values().stream()
+                  .map(Inspection::version)
+                  .toList());
+      versions.put(seen.cluster().id(), known);
+    }
+    return known.nodes();
+  }
+
+  private static List<JobStep> stepsOf(MaintenancePlan plan) {
+    if (!plan.blockers().isEmpty()) {
+      throw conflict(String.join(" ", plan.blockers()));
+    }
+    return plan.steps();
+  }
+
+  private StoredJob find(String cluster, UUID id) {
+    ClusterId owner = idOf(cluster);
+    return unchecked(() -> store.find(id))
+        .filter(it -> it.cluster().equals(owner))
+        .orElseThrow(() -> new NotInInventoryException(cluster + " has no job " + id + "."));
+  }
+
+  private ClusterObservations observe(String cluster) {
+    return context.observe(idOf(cluster)).observations();
+  }
+
+  private ClusterId idOf(String cluster) {
+    return context
+        .inventory()
+        .cluster(cluster)
+        .orElseThrow(() -> new NotInInventoryException("There is no cluster " + cluster + "."))
+        .id();
+  }
+
+  private static InventoryConflictException conflict(String message) {
+    return new InventoryConflictException("", message);
+  }
+}

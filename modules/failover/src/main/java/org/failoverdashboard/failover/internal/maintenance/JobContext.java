@@ -1,0 +1,73 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.Poolers;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.internal.servers.RejoinCommand;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+
+/**
+ * The dependencies of maintenance jobs.
+ *
+ * @param editor applies an inventory edit and refreshes the inventory
+ * @param rejoin empty if no rejoin command is configured
+ */
+public record JobContext(
+    JobStore store,
+    NodeInspector inspector,
+    Inventory inventory,
+    BiConsumer<InventoryEdit, Actor> editor,
+    MonitoringService monitoring,
+    SnapshotFactory snapshots,
+    PreflightChecks readiness,
+    OperationService operations,
+    Poolers poolers,
+    HookSettings commands,
+    Optional<RejoinCommand> rejoin,
+    Leadership leadership,
+    EventEmitter emitter,
+    Time time) {
+
+  ClusterObserved observe(ClusterId cluster) {
+    return monitoring
+        .cluster(cluster)
+        .orElseThrow(() ->
+            new InventoryConflictException(
+                "", "The cluster is not monitored yet. Try again in a few seconds."));
+  }
+
+  /** Ends the maintenance that a job started. A user's maintenance stays. */
+  void releaseNodes(Cluster cluster) {
+    cluster.nodes().stream()
+        .filter(MaintenanceJob::holds)
+        .forEach(node ->
+            editor.accept(
+                new InventoryEdit.Maintenance(
+                    cluster.name(), node.name(), false, "the job has released " + node.name()),
+                MaintenanceJob.ACTOR));
+  }
+
+  DomainEvent event(String cluster, String type, UUID job, JobKind kind, Actor by, String reason) {
+    return emitter.event(
+        cluster, type, by, reason, Map.of("job", job.toString(), "kind", kind.name()));
+  }
+}

@@ -1,0 +1,69 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
+import org.failoverdashboard.failover.internal.maintenance.JobStore.StoredJob;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+
+/** Keeps a thread running for each active maintenance job while this instance is the leader. */
+public final class JobExecutor {
+  private record Worker(JobRun run, Thread thread) {}
+
+  private final JobContext context;
+  private final ThreadFactory threads;
+  private final BiConsumer<String, Exception> errors;
+  private final Map<ClusterId, Worker> workers = new ConcurrentHashMap<>();
+
+  /**
+   * @param errors receives a cluster name and an error after which its job is retried
+   */
+  public JobExecutor(
+      JobContext context, ThreadFactory threads, BiConsumer<String, Exception> errors) {
+    this.context = context;
+    this.threads = threads;
+    this.errors = errors;
+  }
+
+  /** Starts missing workers and passes on cancellations. Called every second. */
+  public void reconcile() throws SQLException {
+    // Before the query, so that a job which ends in between is not started again.
+    workers.values().removeIf(it -> !it.thread().isAlive());
+    if (!context.leadership().leading()) {
+      return;
+    }
+    for (StoredJob job : context.store().active()) {
+      JobRun run = workers.computeIfAbsent(job.cluster(), _ -> start(job)).run();
+      if (job.job().state() == JobState.CANCELING
+          && run.stored().job().id().equals(job.job().id())) {
+        run.cancel();
+      }
+    }
+    // A former leader may have started a maintenance just after its job ended.
+    context.inventory().clusters().stream()
+        .filter(it -> !workers.containsKey(it.id()))
+        .forEach(context::releaseNodes);
+  }
+
+  private Worker start(StoredJob job) {
+    JobRun run = new JobRun(context, job);
+    Thread thread =
+        threads.newThread(() -> {
+          try {
+            context.inventory().refresh();
+            run.execute();
+          } catch (InterruptedException | CancellationException handedOver) {
+            // The next leader instance continues the job.
+          } catch (SQLException | RuntimeException error) {
+            errors.accept(job.job().cluster(), error);
+          }
+        });
+    thread.setName("job-" + job.job().cluster());
+    thread.start();
+    return new Worker(run, thread);
+  }
+}

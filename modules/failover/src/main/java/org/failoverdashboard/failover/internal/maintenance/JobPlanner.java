@@ -1,0 +1,239 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.domain.MaintenanceRules;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
+import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
+import org.failoverdashboard.failover.api.MaintenancePlan;
+import org.failoverdashboard.failover.api.NodeVersion;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.domain.RestartOrder;
+import org.failoverdashboard.failover.domain.RestartOrder.Limit;
+import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/** Builds one plan from the current state of a cluster. */
+final class JobPlanner {
+  private static final String NO_REJOIN =
+      "No rejoin command is configured. Set FAILOVER_REJOIN_COMMAND.";
+
+  private final JobContext context;
+  private final JobRequest request;
+  private final ClusterObservations seen;
+  private final List<JobStep> steps = new ArrayList<>();
+  private final List<String> blockers = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  JobPlanner(JobContext context, JobRequest request, ClusterObservations seen) {
+    this.context = context;
+    this.request = request;
+    this.seen = seen;
+  }
+
+  /** Returns why no step of this kind of job can start. */
+  static Optional<String> clusterBlocker(
+      JobContext context, JobKind kind, ClusterObservations seen) {
+    Cluster cluster = seen.cluster();
+    if (context.inventory().hasPatroni(cluster.id())
+        || context.readiness().cached(cluster.id()).watchedOnly()) {
+      return Optional.of(
+          "The cluster is only monitored. Use its own manager, for example patronictl restart or reinit.");
+    }
+    if (kind == JobKind.RESTART && !context.commands().has(Hook.RESTART, cluster.name())) {
+      return Optional.of("No restart command is configured. Set FAILOVER_RESTART_COMMAND.");
+    }
+    if (kind == JobKind.REBUILD && context.rejoin().isEmpty()) {
+      return Optional.of(NO_REJOIN);
+    }
+    if (cluster.paused()) {
+      return Optional.of("The cluster is paused. Resume it first.");
+    }
+    if (seen.others().stream().anyMatch(NodeObservations::acceptsWrites)) {
+      return Optional.of(
+          "A node other than the primary accepts writes. Save any rows that exist only there, and stop it.");
+    }
+    return seen.primary().filter(NodeObservations::acceptsWrites).isPresent()
+        ? Optional.empty()
+        : Optional.of("The primary does not accept writes. Restore it or fail over first.");
+  }
+
+  /** Returns the configuration problems that the steps would run into. */
+  static Stream<String> settingBlockers(
+      List<JobStep> steps, String primary, Map<String, Inspection> nodes) {
+    return Stream.concat(
+        nodes.values().stream()
+            .map(Inspection::version)
+            .filter(it ->
+                it.error() != null
+                    && (it.node().equals(primary)
+                        || steps.stream().anyMatch(step -> step.node().equals(it.node()))))
+            .map(it -> it.node() + ": " + it.error()),
+        RestartOrder.conflict(steps, primary, limits(nodes)).stream());
+  }
+
+  private static List<Limit> limits(Map<String, Inspection> nodes) {
+    return nodes.values().stream().flatMap(it -> it.limits().stream()).toList();
+  }
+
+  /**
+   * Plans the remaining steps.
+   *
+   * @param earlier the progress before the primary changed; null for a new job
+   */
+  MaintenancePlan plan(@Nullable JobProgress earlier) {
+    Node named =
+        request.node() == null
+            ? null
+            : seen.cluster()
+                .node(request.node())
+                .orElseThrow(() ->
+                    request.kind() == JobKind.REBUILD
+                        ? new NotInInventoryException(
+                            seen.cluster().name() + " has no node " + request.node() + ".")
+                        : new InvalidInputException(
+                            List.of(OperationService.unknownTarget(seen.cluster()))));
+    clusterBlocker(context, request.kind(), seen).ifPresent(blockers::add);
+    if (blockers.isEmpty() && request.kind() == JobKind.REBUILD) {
+      planRebuild(seen.node(Objects.requireNonNull(named).id()).orElseThrow());
+    } else if (blockers.isEmpty()) {
+      planRestart(seen.primary().orElseThrow().node().name(), earlier);
+    }
+    return new MaintenancePlan(steps, blockers, warnings.stream().distinct().toList());
+  }
+
+  private void planRebuild(NodeObservations node) {
+    String name = node.node().name();
+    if (node.node().id().equals(seen.cluster().primary())) {
+      blockers.add(name + " is the primary. Switch over first.");
+      return;
+    }
+    steps.add(StepAction.REBUILD.on(name));
+    warnings.add("Any data on " + name + " is replaced with a copy of the primary.");
+    if (seen.fork(node).isPresent() || seen.replaced().contains(node.node().id())) {
+      warnings.add(name + " may hold rows that the primary lacks. Save them first.");
+    }
+    if (node.node().maintenance()) {
+      warnings.add(name + " stays in maintenance afterwards.");
+    }
+    checkQuorum(node);
+  }
+
+  private void planRestart(String primary, @Nullable JobProgress earlier) {
+    Map<String, Inspection> nodes = context.inspector().inspect(seen);
+    List<String> due =
+        nodes.values().stream()
+            .map(Inspection::version)
+            .filter(it ->
+                !request.pendingOnly() || !it.pendingRestart().isEmpty() || it.error() != null)
+            .map(NodeVersion::node)
+            .filter(name ->
+                earlier == null
+                    || earlier.completed().stream()
+                        .noneMatch(
+                            it -> it.action() != StepAction.SWITCHOVER && it.node().equals(name)))
+            .toList();
+    List<String> standbys = checkStandbys(due);
+    String finalPrimary = primary;
+    if (!due.contains(primary)) {
+      standbys.forEach(name -> steps.add(StepAction.RESTART.on(name)));
+    } else if (seen.primary().orElseThrow().node().maintenance()) {
+      blockers.add("The primary is in maintenance. End the maintenance first.");
+    } else if (request.inPlace()) {
+      steps.addAll(RestartOrder.inPlace(standbys, primary, limits(nodes)));
+      warnings.add("Writes are interrupted while " + primary + " restarts.");
+    } else {
+      String target =
+          chooseTarget(earlier != null && primary.equals(request.node()) ? null : request.node());
+      if (target != null) {
+        steps.addAll(RestartOrder.withSwitchover(standbys, primary, target));
+        finalPrimary = target;
+      }
+    }
+    String original = earlier == null ? primary : earlier.originalPrimary();
+    if (request.switchBack() && !finalPrimary.equals(original)) {
+      steps.add(StepAction.SWITCHOVER.on(original));
+    }
+    settingBlockers(steps, primary, nodes).forEach(blockers::add);
+    if (steps.isEmpty() && blockers.isEmpty()) {
+      warnings.add("No node needs a restart.");
+    }
+  }
+
+  /** Returns the standbys to restart. */
+  private List<String> checkStandbys(List<String> due) {
+    List<String> standbys = new ArrayList<>();
+    for (NodeObservations standby : seen.others()) {
+      String name = standby.node().name();
+      if (standby.node().maintenance()) {
+        warnings.add(name + " is in maintenance and is skipped.");
+        continue;
+      }
+      Optional<String> problem =
+          MaintenanceRules.isDelayed(standby)
+              ? Optional.of("Replay on " + name + " is paused or delayed.")
+              : MaintenanceRules.notStreaming(seen, standby);
+      problem.ifPresent(
+          it -> blockers.add(it + " Fix this, or put the node in maintenance to skip it."));
+      if (problem.isEmpty() && due.contains(name)) {
+        standbys.add(name);
+        checkQuorum(standby);
+      }
+    }
+    return standbys;
+  }
+
+  private void checkQuorum(NodeObservations standby) {
+    Optional<String> blocker = MaintenanceRules.quorumBlocker(seen, standby);
+    if (blocker.isPresent()) {
+      blockers.add(blocker.get());
+    } else if (MaintenanceRules.isNeededForQuorum(seen, standby)) {
+      warnings.add(
+          "When "
+              + standby.node().name()
+              + " stops, commits wait briefly and then continue without it, as the policy allows.");
+    } else if (MaintenanceRules.delaysFailover(seen, standby)) {
+      warnings.add(
+          "While a synchronous standby is stopped, a lossless failover has to wait for it. Managed synchronous replication avoids this.");
+    }
+  }
+
+  private @Nullable String chooseTarget(@Nullable String wanted) {
+    Decision decision =
+        context
+            .operations()
+            .dryRun(
+                SwitchoverStep.request(seen.cluster().name(), wanted, request),
+                MaintenanceJob.ACTOR);
+    if (decision.outcome() != DecisionOutcome.SWITCH_OVER) {
+      blockers.add(
+          "No switchover is possible: "
+              + decision.reason()
+              + ". Fix this, or restart the primary in place.");
+      return null;
+    }
+    if (context.rejoin().isEmpty()) {
+      blockers.add("The former primary could not rejoin after the switchover. " + NO_REJOIN);
+    }
+    if (context.inventory().clientRouting(seen.cluster().id()).poolers().isEmpty()) {
+      warnings.add("No pooler is declared, so clients must reconnect after a switchover.");
+    }
+    return seen.cluster().node(Objects.requireNonNull(decision.subject())).orElseThrow().name();
+  }
+}

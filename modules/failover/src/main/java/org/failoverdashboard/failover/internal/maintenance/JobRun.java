@@ -1,0 +1,315 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.domain.MaintenanceRules;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.CopyProgress;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
+import org.failoverdashboard.failover.internal.maintenance.JobStore.StoredJob;
+import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes one job on the leader instance, from its stored progress.
+ *
+ * <p>Invariant: a step is stored as running, under the lease, before it changes a server. Any
+ * exception other than {@link StepException} abandons this run, and the next one continues from the
+ * stored progress.
+ */
+final class JobRun {
+  /** The time for a temporary blocker to clear before a step. */
+  static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+
+  /** Ends the job with a message for users. */
+  static final class StepException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    StepException(String message) {
+      super(message);
+    }
+  }
+
+  /** Returns what a step is still waiting for. */
+  @FunctionalInterface
+  interface Obstacle {
+    Optional<String> in(ClusterObservations seen) throws SQLException;
+  }
+
+  private final JobContext context;
+  private final StoredJob stored;
+  private JobProgress progress;
+  private long revision;
+  private long savedNanos;
+  private volatile boolean canceled;
+
+  JobRun(JobContext context, StoredJob stored) {
+    this.context = context;
+    this.stored = stored;
+    this.progress = stored.progress();
+    this.revision = stored.revision();
+    this.savedNanos = context.time().nanoTime();
+    this.canceled = stored.job().state() == JobState.CANCELING;
+  }
+
+  void execute() throws SQLException, InterruptedException {
+    String subject = "The " + stored.job().kind().label();
+    try {
+      while (!progress.remaining().isEmpty()) {
+        if (step().action() == StepAction.SWITCHOVER) {
+          new SwitchoverStep(context, this).execute();
+        } else {
+          new CommandStep(context, this).execute();
+        }
+        releaseNodes();
+        save(
+            progress.withCurrent(step().in(StepState.COMPLETED, context.time().now())),
+            null,
+            event("cluster.job_step_completed", "Completed: " + step().description()));
+      }
+      finish(JobState.COMPLETED, "cluster.job_completed", subject + " is complete.");
+    } catch (StepException failure) {
+      String where = " at \"" + step().description() + "\". " + failure.getMessage();
+      releaseNodes();
+      if (!canceled || step().state() != StepState.PENDING) {
+        progress = progress.withCurrent(step().in(StepState.FAILED, context.time().now()));
+      }
+      finish(
+          canceled ? JobState.CANCELED : JobState.FAILED,
+          canceled ? "cluster.job_canceled" : "cluster.job_failed",
+          subject + " stopped" + where);
+    }
+  }
+
+  void cancel() {
+    canceled = true;
+  }
+
+  boolean isCanceled() {
+    return canceled;
+  }
+
+  StoredJob stored() {
+    return stored;
+  }
+
+  JobProgress progress() {
+    return progress;
+  }
+
+  JobStep step() {
+    return progress.current();
+  }
+
+  ClusterObserved observe() {
+    return context.observe(stored.cluster());
+  }
+
+  NodeObservations node(ClusterObservations seen) {
+    return seen.cluster()
+        .node(step().node())
+        .flatMap(it -> seen.node(it.id()))
+        .orElseThrow(() -> new StepException(step().node() + " was removed from the cluster."));
+  }
+
+  /** Stores the progress with the current step in a new state. */
+  void enter(StepState state, JobProgress next) throws SQLException {
+    if (state == StepState.RUNNING) {
+      // A cancellation that was accepted a moment ago must prevent the step.
+      context
+          .store()
+          .find(stored.job().id())
+          .filter(it -> it.job().state() == JobState.CANCELING)
+          .ifPresent(_ -> cancel());
+      requireNotCanceled();
+    }
+    save(next.withCurrent(next.current().in(state, context.time().now())), null, List.of());
+  }
+
+  /** Keeps the command's output for the next save. PostgreSQL cannot store NUL. */
+  void recordOutput(String output) {
+    progress = progress.withCurrent(step().withOutput(output.replace("\0", "")));
+  }
+
+  void report(String activity, @Nullable CopyProgress copy) throws SQLException {
+    JobProgress next = progress.withDetail(step().description() + ": " + activity, copy);
+    if (!next.equals(progress) && passed(savedNanos, REPORT_INTERVAL)) {
+      save(next, null, List.of());
+    }
+  }
+
+  /**
+   * Waits until the obstacle is gone. Stops the job on a timeout, a cancellation, a pause, or a
+   * failure of the primary.
+   */
+  void await(Duration timeout, Obstacle obstacle) throws SQLException, InterruptedException {
+    long start = context.time().nanoTime();
+    while (true) {
+      ClusterObserved seen = observe();
+      requireSamePrimary(seen);
+      String waiting = obstacle.in(seen.observations()).orElse(null);
+      if (waiting == null) {
+        return;
+      }
+      // A step that is about to finish gets a moment, so that its result is recorded.
+      if (step().state() != StepState.VERIFYING || passed(start, Duration.ofSeconds(10))) {
+        requireNotCanceled();
+      }
+      if (seen.observations().cluster().paused()) {
+        throw new StepException("The cluster was paused. Resume it, then resume the job.");
+      }
+      if (passed(start, timeout)) {
+        throw new StepException("It timed out. " + waiting);
+      }
+      report(waiting, null);
+      sleep();
+    }
+  }
+
+  /** Waits until the selected standbys have replayed what the primary has written so far. */
+  void awaitCatchUp(Duration timeout, Predicate<Node> selected)
+      throws SQLException, InterruptedException {
+    long start = context.time().nanoTime();
+    await(
+        timeout,
+        seen ->
+            seen.primary().filter(it -> it.respondedSince(start)).isPresent()
+                ? Optional.empty()
+                : Optional.of("The primary has not responded yet."));
+    Lsn position =
+        observe()
+            .observations()
+            .primary()
+            .flatMap(NodeObservations::lastKnown)
+            .orElseThrow()
+            .position();
+    await(
+        timeout,
+        seen ->
+            seen.others().stream()
+                .filter(it -> selected.test(it.node()))
+                .flatMap(it -> MaintenanceRules.notCaughtUp(seen, it, position).stream())
+                .findFirst());
+  }
+
+  /** Returns why no step can start now. */
+  Optional<String> blocker(ClusterObservations seen) throws SQLException {
+    requireNotCanceled();
+    return context.snapshots().isActing(stored.cluster())
+            || context.store().hasActiveOperation(stored.cluster())
+        ? Optional.of("Another operation is running.")
+        : JobPlanner.clusterBlocker(context, stored.job().kind(), seen);
+  }
+
+  /**
+   * Checks the remaining steps again, because the configuration files may have changed since the
+   * plan.
+   */
+  Map<String, Inspection> checkSettings() {
+    Map<String, Inspection> nodes = context.inspector().inspect(observe().observations());
+    nodes
+        .values()
+        .removeIf(it ->
+            progress.retry()
+                && it.version().version() == null
+                && it.version().node().equals(step().node()));
+    JobPlanner.settingBlockers(progress.remaining(), progress.primary(), nodes)
+        .findFirst()
+        .ifPresent(blocker -> {
+          throw new StepException(blocker);
+        });
+    return nodes;
+  }
+
+  void sleep() throws InterruptedException {
+    context.time().sleep(POLL);
+    requireLeadership();
+  }
+
+  boolean passed(long sinceNanos, Duration duration) {
+    return context.time().nanoTime() - sinceNanos >= duration.toNanos();
+  }
+
+  void releaseNodes() {
+    requireLeadership();
+    context.inventory().cluster(stored.cluster()).ifPresent(context::releaseNodes);
+  }
+
+  private void requireSamePrimary(ClusterObserved seen) {
+    String primary = seen.observations().primary().map(it -> it.node().name()).orElse("no node");
+    if (!primary.equals(progress.primary())) {
+      throw new StepException(
+          "The primary changed to "
+              + primary
+              + ". Resume the job to plan the remaining steps again.");
+    }
+    boolean restarting =
+        step().action() == StepAction.RESTART_PRIMARY
+            && step().state() != StepState.PENDING
+            && seen.observations()
+                .primary()
+                .filter(it -> MaintenanceJob.holds(it.node()))
+                .isPresent();
+    if (seen.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD && !restarting) {
+      throw new StepException(
+          "The primary has failed. Resume the job when the cluster is healthy.");
+    }
+  }
+
+  private void requireNotCanceled() {
+    if (canceled) {
+      throw new StepException("A user canceled it.");
+    }
+  }
+
+  private void requireLeadership() {
+    if (!context.leadership().leading()) {
+      throw new CancellationException("this instance is no longer the leader");
+    }
+  }
+
+  private void finish(JobState result, String type, String detail) throws SQLException {
+    save(progress.withDetail(detail, null), result, event(type, detail));
+  }
+
+  private List<DomainEvent> event(String type, String reason) {
+    MaintenanceJob job = stored.job();
+    return List.of(
+        context.event(
+            job.cluster(),
+            type,
+            job.id(),
+            job.kind(),
+            Actor.observer(context.monitoring().instanceName()),
+            reason));
+  }
+
+  private void save(JobProgress next, @Nullable JobState result, List<DomainEvent> events)
+      throws SQLException {
+    if (!context.store().save(stored.job().id(), revision, next, result, events)) {
+      throw new CancellationException("another instance has taken over the job");
+    }
+    progress = next;
+    revision++;
+    savedNanos = context.time().nanoTime();
+  }
+}

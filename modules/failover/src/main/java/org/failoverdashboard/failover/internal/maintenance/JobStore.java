@@ -1,0 +1,219 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.core.domain.RecordMaps;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
+import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
+
+/** Stores maintenance jobs. Each change commits together with its events. */
+public final class JobStore {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String SELECT =
+      "select job.*, cluster.name from maintenance_job job join cluster on cluster.id = job.cluster_id where ";
+
+  /** A null state keeps the stored one, which a user may have changed to CANCELING. */
+  private static final String SAVE =
+      LeaseGuardedStatements.HELD
+          + """
+          update maintenance_job set progress = ?::jsonb, revision = revision + 1, state = coalesce(result.name, state),
+            ended_at = case when result.name is not null then clock_timestamp() end
+          from held, (select ?::text) as result(name) where id = ? and revision = ? and ended_at is null
+          """;
+
+  record StoredJob(
+      MaintenanceJob job,
+      ClusterId cluster,
+      JobRequest request,
+      JobProgress progress,
+      long revision) {}
+
+  private final DataSource database;
+  private final EventStore events;
+  private final EventEmitter emitter;
+  private final LeaderLease lease;
+
+  public JobStore(DataSource database, EventStore events, EventEmitter emitter, LeaderLease lease) {
+    this.database = database;
+    this.events = events;
+    this.emitter = emitter;
+    this.lease = lease;
+  }
+
+  List<StoredJob> active() throws SQLException {
+    return Sql.list(database, SELECT + "ended_at is null", JobStore::read);
+  }
+
+  List<StoredJob> newest(ClusterId cluster) throws SQLException {
+    return Sql.list(
+        database,
+        SELECT + "cluster_id = ? order by ended_at is not null, job.id desc limit 20",
+        JobStore::read,
+        cluster.value());
+  }
+
+  Optional<StoredJob> find(UUID id) throws SQLException {
+    return Sql.list(database, SELECT + "job.id = ?", JobStore::read, id).stream().findFirst();
+  }
+
+  Optional<UUID> findRepeated(IdempotentRequest request) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return Optional.ofNullable(
+          ControlSql.findByIdempotencyKey(connection, "maintenance_job", request));
+    }
+  }
+
+  boolean hasActiveOperation(ClusterId cluster) throws SQLException {
+    return !Sql.list(database, OperationStore.BUSY, _ -> true, cluster.value()).isEmpty();
+  }
+
+  /** Returns false if the cluster has an active job or the key is in use. */
+  boolean insert(
+      UUID id,
+      ClusterId cluster,
+      JobRequest request,
+      JobProgress progress,
+      IdempotentRequest sender,
+      DomainEvent event)
+      throws SQLException {
+    return change(
+        List.of(event),
+        """
+        insert into maintenance_job (id, cluster_id, request, progress, ordered_kind, ordered_by, idempotency_key, request_digest)
+        values (?, ?, ?::jsonb, ?::jsonb, ?, ?, ?, ?) on conflict do nothing
+        """,
+        id,
+        cluster.value(),
+        json(request),
+        json(progress),
+        sender.by().kind(),
+        sender.by().name(),
+        sender.key(),
+        sender.digest());
+  }
+
+  boolean cancel(UUID id, DomainEvent event) throws SQLException {
+    return change(
+        List.of(event),
+        """
+        update maintenance_job set state = case state when 'RUNNING' then 'CANCELING' else 'CANCELED' end
+        where id = ? and state in ('RUNNING', 'FAILED')
+        """,
+        id);
+  }
+
+  boolean resume(StoredJob failed, JobProgress progress, DomainEvent event) throws SQLException {
+    return change(
+        List.of(event),
+        """
+        update maintenance_job job set state = 'RUNNING', ended_at = null, progress = ?::jsonb, revision = revision + 1
+        where id = ? and state = 'FAILED' and revision = ?
+          and not exists (select from maintenance_job where cluster_id = job.cluster_id and ended_at is null)
+        """,
+        json(progress),
+        failed.job().id(),
+        failed.revision());
+  }
+
+  /**
+   * Returns false unless this instance holds the lease and knows the latest revision.
+   *
+   * @param result the final state; null if the job continues
+   */
+  boolean save(
+      UUID id,
+      long revision,
+      JobProgress progress,
+      @Nullable JobState result,
+      List<DomainEvent> caused)
+      throws SQLException {
+    return change(
+        caused,
+        SAVE,
+        LeaderLease.NAME,
+        lease.holder(),
+        lease.token(),
+        json(progress),
+        result == null ? null : result.name(),
+        id,
+        revision);
+  }
+
+  private boolean change(List<DomainEvent> caused, String sql, @Nullable Object... parameters)
+      throws SQLException {
+    boolean changed =
+        ControlSql.transaction(
+            database,
+            connection -> {
+              // The events come first, so that waiting for the event store never holds a lock on
+              // the lease.
+              if (!caused.isEmpty()) {
+                events.append(connection, caused);
+              }
+              if (Sql.update(connection, sql, parameters) == 1) {
+                return true;
+              }
+              connection.rollback();
+              return false;
+            });
+    if (changed) {
+      caused.forEach(emitter::publish);
+    }
+    return changed;
+  }
+
+  private static String json(Record value) {
+    return JSON.valueToTree(RecordMaps.write(value)).toString();
+  }
+
+  private static <T extends Record> T parse(String json, Class<T> type) {
+    try {
+      return RecordMaps.read(JSON.readValue(json, Map.class), type);
+    } catch (JsonProcessingException invalid) {
+      throw new IllegalStateException("A stored maintenance job is invalid", invalid);
+    }
+  }
+
+  private static StoredJob read(ResultSet row) throws SQLException {
+    JobRequest request = parse(row.getString("request"), JobRequest.class);
+    JobProgress progress = parse(row.getString("progress"), JobProgress.class);
+    return new StoredJob(
+        new MaintenanceJob(
+            row.getObject("id", UUID.class),
+            row.getString("name"),
+            request.kind(),
+            JobState.valueOf(row.getString("state")),
+            request.reason(),
+            new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
+            Sql.instant(row, "ordered_at"),
+            Sql.instantOrNull(row, "ended_at"),
+            progress.detail(),
+            progress.copy(),
+            progress.steps()),
+        new ClusterId(row.getObject("cluster_id", UUID.class)),
+        request,
+        progress,
+        row.getLong("revision"));
+  }
+}

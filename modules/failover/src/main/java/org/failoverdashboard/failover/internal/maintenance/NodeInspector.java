@@ -1,0 +1,203 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.core.domain.MaintenanceRules;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.failover.api.MaintenanceJob.CopyProgress;
+import org.failoverdashboard.failover.api.NodeVersion;
+import org.failoverdashboard.failover.api.NodeVersion.PendingSetting;
+import org.failoverdashboard.failover.domain.RestartOrder.Limit;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * Queries versions, pending settings and backup progress. It opens its own connections, so that it
+ * cannot delay a failover.
+ */
+public final class NodeInspector {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+  private static final String FILES =
+      "select lower(name), setting, error, %s, %s from pg_file_settings order by seqno"
+          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.BLOCKS_RELOAD);
+
+  /** The text settings of extensions can contain passwords. */
+  private static final String SETTINGS =
+      """
+      select lower(name) as name, current_setting(name) as value, pending_restart, source = 'command line' as fixed,
+             concat(boot_val, ' x ' || unit) as standard, name like '%.%' and vartype = 'string' as hidden
+      from pg_settings where context = 'postmaster' order by 1
+      """;
+
+  private static final String BACKUP =
+      """
+      select phase, backup_streamed, backup_total from pg_stat_progress_basebackup join pg_stat_activity using (pid)
+      where backend_start > clock_timestamp() - ? * interval '1 ms'
+      order by application_name <> 'rejoin.sh', backend_start limit 1
+      """;
+
+  record Inspection(NodeVersion version, List<Limit> limits) {
+    static Inspection failed(Node node, String error) {
+      return new Inspection(new NodeVersion(node.name(), null, null, List.of(), error), List.of());
+    }
+  }
+
+  /** The last value of each setting in the configuration files, and the errors by setting name. */
+  private record FileSettings(
+      boolean readable, Map<String, String> values, Map<String, String> errors) {}
+
+  private final NodeConnections connections;
+  private final ParallelExecutor executor;
+
+  public NodeInspector(NodeConnections connections, ParallelExecutor executor) {
+    this.connections = connections;
+    this.executor = executor;
+  }
+
+  /** Returns a result for every node, by name in inventory order. */
+  Map<String, Inspection> inspect(ClusterObservations seen) {
+    List<Node> responding =
+        seen.nodes().stream()
+            .filter(it -> it.current().isPresent())
+            .map(NodeObservations::node)
+            .toList();
+    Map<String, Inspection> results = new LinkedHashMap<>();
+    seen.cluster()
+        .nodes()
+        .forEach(
+            node -> results.put(node.name(), Inspection.failed(node, "The node is unavailable.")));
+    try {
+      executor
+          .begin(responding, this::inspectNode)
+          .await()
+          .forEach((node, result) -> results.put(node.name(), result));
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+    return results;
+  }
+
+  private Inspection inspectNode(Node node) {
+    try {
+      return connections.withNewConnection(
+          node, TIMEOUT, connection -> read(connection, node.name()));
+    } catch (SQLException error) {
+      return Inspection.failed(node, "The settings cannot be read: " + Sql.errorSummary(error));
+    }
+  }
+
+  private static Inspection read(Connection connection, String node) throws SQLException {
+    // Reading the files first also sets pending_restart, in this session, for changes that were not
+    // reloaded.
+    FileSettings files = readFiles(connection);
+    List<PendingSetting> pending = new ArrayList<>();
+    List<Limit> limits = new ArrayList<>();
+    Sql.each(
+        connection,
+        SETTINGS,
+        row -> {
+          String name = row.getString("name");
+          String value = row.getString("value");
+          String next = value;
+          if (row.getBoolean("pending_restart")) {
+            files.errors().remove(name); // The view reports a pending restart as an error.
+            if (!row.getBoolean("fixed")) {
+              next =
+                  files.readable()
+                      ? files.values().getOrDefault(name, row.getString("standard"))
+                      : null;
+              pending.add(
+                  row.getBoolean("hidden")
+                      ? new PendingSetting(name, "(hidden)", "(hidden)")
+                      : new PendingSetting(name, value, next));
+            }
+          }
+          if (MaintenanceRules.LIMITS.contains(name)) {
+            if (next != null && next.matches("\\d{1,10}")) {
+              limits.add(new Limit(node, name, Long.parseLong(value), Long.parseLong(next)));
+            } else {
+              files
+                  .errors()
+                  .put(
+                      name,
+                      "The new value of "
+                          + name
+                          + " is unknown. Use a decimal number, and allow the monitoring role to read pg_file_settings.");
+            }
+          }
+        });
+    String error = files.errors().values().stream().findFirst().orElse(null);
+    return Sql.one(
+        connection,
+        "select split_part(current_setting('server_version'), ' ', 1), pg_postmaster_start_time() as started",
+        row ->
+            new Inspection(
+                new NodeVersion(
+                    node, row.getString(1), Sql.instant(row, "started"), pending, error),
+                limits));
+  }
+
+  private static FileSettings readFiles(Connection connection) throws SQLException {
+    Map<String, String> values = new HashMap<>();
+    Map<String, String> errors = new TreeMap<>();
+    try {
+      Sql.each(
+          connection,
+          FILES,
+          row -> {
+            String name = Objects.requireNonNullElse(row.getString(1), "");
+            values.put(name, row.getString(2));
+            if (row.getBoolean(5) || (!name.isEmpty() && row.getString(3) != null)) {
+              errors.put(
+                  name,
+                  "PostgreSQL may not start because of an error in %s: %s. Correct the file."
+                      .formatted(row.getString(4), row.getString(3)));
+            }
+          });
+      return new FileSettings(true, values, errors);
+    } catch (SQLException error) {
+      if (!INSUFFICIENT_PRIVILEGE.equals(error.getSQLState())) {
+        throw error;
+      }
+      return new FileSettings(false, values, errors);
+    }
+  }
+
+  /** Returns the progress of a base backup that started on the primary within the given time. */
+  Optional<CopyProgress> copyProgress(Node primary, Duration within) {
+    try {
+      return connections
+          .withNewConnection(
+              primary,
+              TIMEOUT,
+              connection ->
+                  Sql.list(
+                      connection,
+                      BACKUP,
+                      row ->
+                          new CopyProgress(
+                              row.getString(1), row.getLong(2), row.getObject(3, Long.class)),
+                      within.toMillis()))
+          .stream()
+          .findFirst();
+    } catch (SQLException unavailable) {
+      // Progress is only informative, and the command reports its own errors.
+      return Optional.empty();
+    }
+  }
+}

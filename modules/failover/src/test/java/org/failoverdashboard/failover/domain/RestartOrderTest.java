@@ -1,0 +1,73 @@
+package org.failoverdashboard.failover.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
+import org.failoverdashboard.failover.domain.RestartOrder.Limit;
+import org.junit.jupiter.api.Test;
+
+class RestartOrderTest {
+  private static final List<String> STANDBYS = List.of("b", "c");
+  private static final List<JobStep> ROLLING = RestartOrder.withSwitchover(STANDBYS, "a", "b");
+
+  @Test
+  void raisedLimitRestartsStandbysFirst() {
+    List<Limit> raised = from100("max_connections", 200, 200, 200);
+
+    assertThat(RestartOrder.conflict(ROLLING, "a", raised)).isEmpty();
+    assertThat(RestartOrder.inPlace(STANDBYS, "a", raised))
+        .map(JobStep::node)
+        .containsExactly("b", "c", "a");
+  }
+
+  @Test
+  void loweredLimitNeedsThePrimaryFirst() {
+    List<Limit> lowered = from100("max_connections", 50, 50, 50);
+    List<JobStep> steps = RestartOrder.inPlace(STANDBYS, "a", lowered);
+
+    assertThat(RestartOrder.conflict(ROLLING, "a", lowered).orElseThrow())
+        .contains("50 on standby b", "in place");
+    assertThat(steps.getFirst().action()).isEqualTo(StepAction.RESTART_PRIMARY);
+    assertThat(RestartOrder.conflict(steps, "a", lowered)).isEmpty();
+  }
+
+  @Test
+  void formerPrimaryMustMatchItsSuccessor() {
+    assertThat(
+            RestartOrder.conflict(ROLLING, "a", from100("max_connections", 100, 200, 200))
+                .orElseThrow())
+        .contains("100 on standby a but 200 on primary b", "same value");
+  }
+
+  @Test
+  void switchingBackIsCheckedToo() {
+    List<Limit> onlyPrimary = from100("max_connections", 200, 100, 100);
+    List<JobStep> steps = new ArrayList<>(ROLLING);
+    steps.add(StepAction.SWITCHOVER.on("a"));
+
+    assertThat(RestartOrder.conflict(ROLLING, "a", onlyPrimary)).isEmpty();
+    assertThat(RestartOrder.conflict(steps, "a", onlyPrimary).orElseThrow())
+        .contains("200 on primary a");
+  }
+
+  @Test
+  void raisingOneLimitAndLoweringAnotherHasNoOrder() {
+    List<Limit> mixed = new ArrayList<>(from100("max_connections", 50, 50, 50));
+    mixed.addAll(from100("max_wal_senders", 200, 200, 200));
+
+    assertThat(
+            RestartOrder.conflict(RestartOrder.inPlace(STANDBYS, "a", mixed), "a", mixed)
+                .orElseThrow())
+        .contains("separate restarts");
+  }
+
+  private static List<Limit> from100(String setting, long a, long b, long c) {
+    return List.of(
+        new Limit("a", setting, 100, a),
+        new Limit("b", setting, 100, b),
+        new Limit("c", setting, 100, c));
+  }
+}

@@ -1,0 +1,298 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
+import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
+import org.failoverdashboard.failover.api.NodeVersion.PendingSetting;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabPgBouncer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Restarts three real servers under load. After each test, the lab checks for lost rows and split
+ * brain.
+ */
+@Timeout(300)
+@Tag("slow")
+class RollingRestartIT extends DedicatedLab {
+  private static final String CLUSTER = FaultLab.CLUSTER;
+  private static final Actor USER = Actor.person("admin");
+  private static final JobRequest ALL = request(false, false, false);
+  private static final String RESTART = "lab restart";
+  private static final String WAIT = "while [ -e hold ]; do sleep 0.1; done; ";
+
+  @TempDir private static Path scripts;
+
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan()
+        .observers("one", "two")
+        .rejoins()
+        .hooks(
+            Map.of(
+                "FAILOVER_RESTART_COMMAND", "/bin/bash " + scripts.resolve("restart") + " {node}"));
+  }
+
+  @BeforeEach
+  void prepareHosts() throws IOException {
+    lab.hosts().open();
+    Files.writeString(scripts.resolve("calls"), "");
+    Files.writeString(scripts.resolve("hold"), "");
+    command(RESTART);
+    lab.await("a restart can start", () -> service().plan(CLUSTER, ALL).blockers().isEmpty());
+  }
+
+  @Test
+  void appliesSettingsEverywhereWithoutClientErrors() throws Exception {
+    LabNode original = lab.primary();
+    setEverywhere("shared_buffers = '24MB'");
+    setEverywhere("max_connections = 150");
+    assertThat(service().versions(CLUSTER))
+        .hasSize(3)
+        .allSatisfy(node -> {
+          assertThat(node.version()).matches("\\d+\\.\\d+");
+          assertThat(node.pendingRestart())
+              .map(PendingSetting::newValue)
+              .containsExactly("150", "24MB");
+        });
+
+    MaintenanceJob job = runBehindPooler(request(true, false, false));
+
+    assertThat(job.steps())
+        .map(JobStep::action)
+        .containsExactly(
+            StepAction.RESTART,
+            StepAction.RESTART,
+            StepAction.SWITCHOVER,
+            StepAction.RESTART,
+            StepAction.SWITCHOVER);
+    assertThat(calls()).hasSize(3).doesNotHaveDuplicates().endsWith(original.name());
+    assertEverywhere("shared_buffers", "24MB");
+    assertEverywhere("max_connections", "150");
+    lab.assertPrimary(original);
+    assertThat(lab.told("incident.confirmed")).isEmpty();
+    assertThat(service().plan(CLUSTER, request(false, true, false)).steps()).isEmpty();
+  }
+
+  @Test
+  void failedCommandLeavesClusterWritableAndCanBeResumed() throws Exception {
+    command("lab stop; echo no such package; exit 7");
+    UUID id = service().start(CLUSTER, ALL, USER, "key").id();
+    assertThat(service().start(CLUSTER, ALL, USER, "key").id()).isEqualTo(id);
+
+    MaintenanceJob failed = awaitEnd(id, JobState.FAILED);
+    assertThat(failed.detail()).contains("exited with code 7: no such package");
+    assertThat(calls()).hasSize(1);
+    lab.awaitWrite();
+    JobRequest lastStandby = JobRequest.rebuild(failed.steps().get(1).node(), "test");
+    lab.await(
+        "the last standby is protected",
+        () ->
+            service()
+                .plan(CLUSTER, lastStandby)
+                .blockers()
+                .toString()
+                .contains("would block commits"));
+
+    command(WAIT + RESTART);
+    service().resume(CLUSTER, id, USER, "fixed");
+    lab.await("the command runs again", () -> calls().size() == 2);
+    assertThatThrownBy(() -> start(ALL)).hasMessageContaining("Another restart");
+    assertThatThrownBy(() ->
+            lab.leader()
+                .observer()
+                .ordering()
+                .submit(
+                    new OperationService.Request(
+                        CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(), "test"),
+                    USER,
+                    null))
+        .hasMessageContaining("rolling restart");
+    service().cancel(CLUSTER, id, USER, "enough");
+    Files.delete(scripts.resolve("hold"));
+
+    awaitEnd(id, JobState.CANCELED);
+    assertThat(calls()).hasSize(2).containsOnly(failed.steps().getFirst().node());
+    assertThat(lab.runningStandbys()).hasSize(2);
+  }
+
+  @Test
+  void rejectsBrokenConfigurationAndCommandWithoutEffect() throws Exception {
+    Path file = lab.standbys().getLast().server().dataDirectory().resolve("postgresql.auto.conf");
+    String valid = Files.readString(file);
+    Files.writeString(file, valid + "shared_buffers = 'plenty'\n");
+    assertThatThrownBy(() -> start(ALL)).hasMessageContaining("postgresql.auto.conf, line");
+    Files.writeString(file, valid);
+
+    command("true");
+    assertThat(awaitEnd(start(ALL), JobState.FAILED).detail()).contains("was not restarted");
+  }
+
+  @Test
+  void nextLeaderContinuesWithoutRepeatingTheCommand() throws Exception {
+    lab.standbys()
+        .forEach(node -> lab.execute(node, "alter system set max_files_per_process = 900"));
+    command(WAIT + RESTART);
+    UUID id = start(request(false, true, false));
+    lab.await("the command runs", () -> calls().size() == 1);
+
+    lab.leader().observer().standsAside(true);
+    lab.room.expireLease();
+    lab.await(
+        "the next leader waits",
+        () -> service().job(CLUSTER, id).detail().contains("previous leader"));
+    Files.delete(scripts.resolve("hold"));
+
+    awaitEnd(id, JobState.COMPLETED);
+    assertThat(calls()).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @Test
+  @Tag("long")
+  void primaryFailureIsHandledWhileTheCommandHangs() throws Exception {
+    LabNode old = lab.primary();
+    command(WAIT + "exit 1");
+    UUID id = start(ALL);
+    lab.await("the command runs", () -> calls().size() == 1);
+
+    old.server().killHost();
+    lab.awaitFailoverFrom(old);
+    lab.awaitWrite();
+    Files.delete(scripts.resolve("hold"));
+    awaitEnd(id, JobState.FAILED);
+
+    command(RESTART);
+    lab.await(
+        "the former primary has rejoined", () -> service().plan(CLUSTER, ALL).blockers().isEmpty());
+    service().resume(CLUSTER, id, USER, "healthy again");
+    awaitEnd(id, JobState.COMPLETED);
+    assertThat(Set.copyOf(calls())).hasSize(3);
+  }
+
+  @Test
+  @Tag("long")
+  void lowersLimitByRestartingThePrimaryFirst() throws Exception {
+    long term = lab.term();
+    setEverywhere("max_locks_per_transaction = 32");
+    assertThatThrownBy(() -> start(ALL)).hasMessageContaining("restart the primary in place");
+
+    runBehindPooler(request(false, true, true));
+
+    assertThat(calls()).hasSize(3).startsWith(lab.primary().name());
+    assertEverywhere("max_locks_per_transaction", "32");
+    lab.assertTerm(term);
+  }
+
+  @Test
+  @Tag("long")
+  void failedRestartInPlaceEndsInAFailover() throws Exception {
+    LabNode old = lab.primary();
+    lab.execute(old, "alter system set max_files_per_process = 800");
+    command("lab stop; exit 1");
+
+    awaitEnd(start(request(false, true, true)), JobState.FAILED);
+
+    lab.awaitFailoverFrom(old);
+    lab.awaitWrite();
+  }
+
+  /** Writes on one connection throughout the job. Any client error fails the test. */
+  private MaintenanceJob runBehindPooler(JobRequest request) throws Exception {
+    try (LabPgBouncer pooler =
+            new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
+        Connection client = pooler.connect()) {
+      declareRouting(Map.of("poolers", List.of(pooler.form(true))));
+      Sql.execute(client, "drop table if exists pooled", "create table pooled ()");
+      UUID id = start(request);
+      int acknowledged = 0;
+      MaintenanceJobService service = service();
+      while (service.job(CLUSTER, id).endedAt() == null) {
+        acknowledged += Sql.update(client, "insert into pooled select from pg_sleep(0.02)");
+      }
+      int stored = Sql.one(client, "select count(*) from pooled", row -> row.getInt(1));
+      assertThat(stored).isPositive().isEqualTo(acknowledged);
+      return awaitEnd(id, JobState.COMPLETED);
+    } finally {
+      declareRouting(Map.of());
+    }
+  }
+
+  private void declareRouting(Map<String, Object> routing) {
+    lab.room.execute(
+        "update cluster set client_routing = ?::jsonb, version = version + 1",
+        new JsonMapper().valueToTree(routing).toString());
+    lab.refresh();
+  }
+
+  private UUID start(JobRequest request) {
+    return service().start(CLUSTER, request, USER, null).id();
+  }
+
+  private MaintenanceJob awaitEnd(UUID id, JobState expected) {
+    MaintenanceJobService service = service();
+    lab.await("the job has ended", () -> service.job(CLUSTER, id).endedAt() != null);
+    MaintenanceJob job = service.job(CLUSTER, id);
+    assertThat(job.state()).as(() -> job + "\n" + lab.state()).isEqualTo(expected);
+    assertThat(lab.room.texts("select name from node where maintenance")).isEmpty();
+    return job;
+  }
+
+  private void setEverywhere(String setting) {
+    lab.cluster.nodes().forEach(node -> lab.execute(node, "alter system set " + setting));
+  }
+
+  private void assertEverywhere(String setting, String value) {
+    assertThat(lab.cluster.nodes())
+        .map(node -> FaultLab.text(node, "show " + setting))
+        .containsOnly(value);
+  }
+
+  private void command(String body) throws IOException {
+    Files.writeString(
+        scripts.resolve("restart"),
+        "cd %s; node=$1; lab() { bash %s/rejoin.sh %s $node - $1; }; echo $node >>calls; %s%n"
+            .formatted(scripts, lab.directory, CLUSTER, body));
+  }
+
+  private static List<String> calls() {
+    try {
+      return Files.readAllLines(scripts.resolve("calls"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private MaintenanceJobService service() {
+    return lab.leader().observer().maintenanceJobs();
+  }
+
+  private static JobRequest request(boolean switchBack, boolean pendingOnly, boolean inPlace) {
+    return new JobRequest(
+        JobKind.RESTART, "test", null, switchBack, pendingOnly, inPlace, List.of());
+  }
+}
