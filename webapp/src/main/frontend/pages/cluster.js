@@ -18,6 +18,7 @@ import { Charts } from "../parts/charts.js";
 import { clients } from "../parts/clients.js";
 import { feed } from "../parts/feed.js";
 import { Maintenance, Pause, TakeOver } from "../parts/hands-off.js";
+import { Jobs } from "../parts/jobs.js";
 import { nodeTable, ordered, troubles } from "../parts/node-table.js";
 import { observers } from "../parts/observers.js";
 import { alertsOf, asked } from "../parts/open-alerts.js";
@@ -46,6 +47,7 @@ const ranges = new RangeCharts(place("ranges"), { own: () => (latest ? ordered(l
 const appointments = then ? null : new Appointments(place("appointments"), name, soon);
 const past = then ? null : new Past(`cluster:${name}`, soon);
 const showClients = clients(name, place("client-paths"), place("connect"));
+const jobs = then ? null : new Jobs(place("jobs"), soon);
 const pace = new Pace();
 const assessment = new Assessment(() => ask(`/clusters/${encodeURIComponent(name)}/readiness`), soon);
 let renderedItem = null;
@@ -72,6 +74,7 @@ function draw(state, now) {
   sample(cluster, state, now);
   ranges.draw(state.clusters);
   appointments?.draw(state, now);
+  jobs?.draw(cluster, state.events, now);
   if (!then) drawVerdict(cluster);
   // The heading shows health only; readiness belongs to the verdict.
   const look = clusterLook({ ...cluster, readiness: null });
