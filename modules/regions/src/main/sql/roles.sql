@@ -41,6 +41,17 @@ GRANT ALTER SYSTEM ON PARAMETER
   default_transaction_read_only, wal_receiver_timeout
   TO failover_act;
 
+-- PostgreSQL 16 and later: keep logical slots on the standbys. This also needs REPLICATION, and CONNECT on their databases.
+DO $$ BEGIN
+  IF current_setting('server_version_num')::int >= 160000 THEN
+    GRANT EXECUTE ON FUNCTION pg_log_standby_snapshot() TO failover_act;
+    EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER hot_standby_feedback TO failover_act';
+  END IF;
+  IF current_setting('server_version_num')::int >= 170000 THEN
+    EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER sync_replication_slots TO failover_act';
+  END IF;
+END $$;
+
 -- Privileges that are not granted, and the consequences:
 -- * Only a superuser can terminate superuser sessions. A switchover is refused while one is open. On a fenced primary
 --   the session stays open, and its commits are not acknowledged unless it lowers its own synchronous_commit.

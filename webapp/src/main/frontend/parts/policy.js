@@ -27,6 +27,7 @@ const KNOWN = {
   on_silence_without_quorum: ["Unresponsive primary without a quorum", (value) => (value === "fail_over" ? "fail over" : "alert")],
   synchronous_goal: ["Synchronous replication goal", (value) => (value === "none" ? "not managed" : `survive the loss of a ${value}`)],
   on_no_standby: ["When no standby meets the goal", (value) => (value === "continue" ? "continue and alert" : "block commits")],
+  preserve_logical_slots: ["Logical slots in a switchover", (value) => (value ? "preserved" : "not managed")],
   drills_allowed: ["Drills", (value) => (value ? "allowed" : "not allowed")],
   approval_required: ["Manual failover that may lose data", (value) => (value ? "requires approval" : "no approval required")],
   approval_minutes: ["Approval timeout", (value) => plural(value, "minute")],

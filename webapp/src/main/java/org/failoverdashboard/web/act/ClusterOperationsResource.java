@@ -66,7 +66,8 @@ public class ClusterOperationsResource {
       description =
           "The target is a node or, with Patroni, a standby cluster. With dry_run, only"
               + " the decision is returned. Otherwise the leader instance starts the"
-              + " operation within a minute, or it expires.")
+              + " operation within a minute, or it expires. If the policy preserves logical slots"
+              + " and one would be lost, it is refused unless override lists logical-slot-loss.")
   @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")

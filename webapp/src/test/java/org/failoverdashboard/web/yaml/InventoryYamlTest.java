@@ -62,7 +62,8 @@ class InventoryYamlTest {
                         7L,
                         8L,
                         "region",
-                        "continue"),
+                        "continue",
+                        true),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

@@ -53,6 +53,16 @@ public record Readiness(
     return new Readiness(askedAt, askedNanos, primary, true, findings);
   }
 
+  /** Returns this result without the findings of one check. */
+  public Readiness without(String check) {
+    return new Readiness(
+        askedAt,
+        askedNanos,
+        primary,
+        watchedOnly,
+        findings.stream().filter(it -> !it.check().equals(check)).toList());
+  }
+
   /** Returns whether that check prevents detaching a standby. */
   public static boolean preventsDetach(String check) {
     return PREVENT_DETACH.contains(check);

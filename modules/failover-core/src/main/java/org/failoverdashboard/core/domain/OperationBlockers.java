@@ -15,6 +15,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.jspecify.annotations.Nullable;
 
 /** Lists what blocks a requested operation, with the remedy, override and risk of each obstacle. */
@@ -67,6 +68,10 @@ public final class OperationBlockers {
               TimelineDivergence.COMPETING,
               "Each timeline may have commits that the other lacks. Commits that exist"
                   + " only on the timeline you do not choose will be lost."),
+          Map.entry(
+              LogicalSlotRules.LOSS,
+              "The consumers of these slots stop. They miss every change until their slots are"
+                  + " recreated, and may need a new initial copy."),
           Map.entry(
               DataLossEstimator.LOSS,
               "Commits that were acknowledged to clients may be lost. The clients are"

@@ -8,10 +8,12 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
@@ -190,7 +192,10 @@ public final class ReadinessRules {
 
   private static String afterwards(Decision decision, Readiness readiness) {
     return decision.outcome() == DecisionOutcome.FAIL_OVER
-        ? decision.bestCandidate().map(first -> afterwards(first.node(), readiness)).orElse("")
+        ? decision
+            .bestCandidate()
+            .map(first -> afterwards(first.node(), readiness.without(LogicalSlotRules.LOSS)))
+            .orElse("")
         : "";
   }
 
@@ -216,9 +221,11 @@ public final class ReadinessRules {
 
   /** Converts the cluster-wide findings of that severity to vetoes. */
   static List<GuardVeto> vetoes(Readiness readiness, Predicate<Severity> forbids) {
-    return readiness.clusterBlockers(forbids).stream()
-        .map(found -> new GuardVeto(found.check(), clause(found.consequence()), found.remedy()))
-        .toList();
+    return readiness.clusterBlockers(forbids).stream().map(ReadinessRules::veto).toList();
+  }
+
+  static GuardVeto veto(Finding found) {
+    return new GuardVeto(found.check(), clause(found.consequence()), found.remedy());
   }
 
   /** That candidate, unless a check bars it. */

@@ -1,7 +1,9 @@
 package org.failoverdashboard.core.domain;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
@@ -11,11 +13,15 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a requested switchover can start, and chooses its target. */
 public final class SwitchoverRules {
+  /** The vetoes that a switchover or drill can override. */
+  public static final Set<String> OVERRIDABLE = Set.of(LogicalSlotRules.LOSS);
+
   private SwitchoverRules() {}
 
   /**
@@ -27,12 +33,30 @@ public final class SwitchoverRules {
    */
   public static Decision decide(
       DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
-    return decide(snapshot, wanted, readiness, vetoes(snapshot, readiness));
+    return decide(snapshot, wanted, readiness, Set.of());
+  }
+
+  /** Decides on a switchover request with overrides from {@link #OVERRIDABLE}. */
+  public static Decision decide(
+      DecisionSnapshot snapshot,
+      @Nullable NodeId wanted,
+      Readiness readiness,
+      Collection<String> overrides) {
+    return evaluate(snapshot, wanted, readiness, vetoes(snapshot, readiness), overrides);
   }
 
   /** Decides about a drill: a switchover that the policy must allow as well. */
   public static Decision drill(
       DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
+    return drill(snapshot, wanted, readiness, Set.of());
+  }
+
+  /** Decides on a drill with overrides from {@link #OVERRIDABLE}. */
+  public static Decision drill(
+      DecisionSnapshot snapshot,
+      @Nullable NodeId wanted,
+      Readiness readiness,
+      Collection<String> overrides) {
     List<GuardVeto> vetoes = vetoes(snapshot, readiness);
     if (!snapshot.observations().cluster().policy().drillsAllowed()) {
       vetoes.add(
@@ -41,7 +65,7 @@ public final class SwitchoverRules {
               "the policy does not allow drills",
               "allow drills in the policy"));
     }
-    return decide(snapshot, wanted, readiness, vetoes);
+    return evaluate(snapshot, wanted, readiness, vetoes, overrides);
   }
 
   private static List<GuardVeto> vetoes(DecisionSnapshot snapshot, Readiness readiness) {
@@ -50,12 +74,18 @@ public final class SwitchoverRules {
     return vetoes;
   }
 
-  private static Decision decide(
+  private static Decision evaluate(
       DecisionSnapshot snapshot,
       @Nullable NodeId wanted,
       Readiness readiness,
-      List<GuardVeto> vetoes) {
+      List<GuardVeto> vetoes,
+      Collection<String> overrides) {
     List<PromotionCandidate> targets = SwitchoverTargets.of(snapshot, wanted, readiness);
+    if (targets.stream().noneMatch(PromotionCandidate::eligible)) {
+      // A standby that would lose a logical slot is the last resort.
+      targets = SwitchoverTargets.of(snapshot, wanted, readiness.without(LogicalSlotRules.LOSS));
+    }
+
     PromotionCandidate target = target(targets, wanted);
     if (!vetoes.isEmpty()) {
       String all = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
@@ -68,17 +98,32 @@ public final class SwitchoverRules {
       String why = target.node().name() + " " + target.blockedBy();
       return refuse("target-barred", why, targets, vetoes, snapshot);
     }
+    List<GuardVeto> slotLoss =
+        readiness.findings().stream()
+            .filter(found ->
+                found.check().equals(LogicalSlotRules.LOSS)
+                    && target.node().name().equals(found.node()))
+            .map(ReadinessRules::veto)
+            .toList();
+    if (!slotLoss.isEmpty() && !overrides.contains(LogicalSlotRules.LOSS)) {
+      return refuse(
+          LogicalSlotRules.LOSS, slotLoss.getFirst().reason(), targets, slotLoss, snapshot);
+    }
+    Readiness relevant =
+        snapshot.observations().cluster().policy().preserveLogicalSlots()
+            ? readiness.without("logical-slot-stays")
+            : readiness;
     return new Decision(
         "switchover-ordered",
         DecisionOutcome.SWITCH_OVER,
         target.node().name()
             + " becomes the primary; no acknowledged commit is lost"
-            + ReadinessRules.afterwards(target.node(), readiness),
+            + ReadinessRules.afterwards(target.node(), relevant),
         target.node().id(),
         targets,
         new DataLoss.None(),
         vetoes,
-        List.of(),
+        slotLoss,
         snapshot.votes());
   }
 

@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ public final class Switchover {
   private final SwitchoverListener report;
   private final Failover failover;
   private final Time time;
+  private SlotHandover slots = SlotHandover.NONE;
+  private Runnable resumeClients = () -> {};
   private boolean quiescing;
   private boolean released;
 
@@ -65,6 +68,23 @@ public final class Switchover {
     this.report = report;
     this.failover = failover;
     this.time = time;
+  }
+
+  /**
+   * Runs the switchover together with a handover of logical slots.
+   *
+   * @param resumeClients runs after a rollback, so that clients do not wait for the failure hook
+   */
+  public FailoverResult begin(SlotHandover slots, Runnable resumeClients)
+      throws InterruptedException {
+    this.slots = slots;
+    this.resumeClients = resumeClients;
+    FailoverResult result = begin();
+    if (result instanceof FailoverResult.Completed completed
+        && completed.primary().id().equals(target.id())) {
+      slots.complete();
+    }
+    return result;
   }
 
   /** Runs the switchover, and rolls it back on failure. */
@@ -161,13 +181,20 @@ public final class Switchover {
       cutting.await();
       return undo("not-quiesced", failed.reason());
     }
+    boolean hadConsumers;
+    try {
+      hadConsumers = slots.stopConsumers();
+    } catch (NodeOperationException failed) {
+      cutting.await();
+      return undo(LogicalSlotRules.LOSS, failed.reason());
+    }
     Collection<StandbyPosition> cut = cutting.await().values();
-    return others.isEmpty() ? catchUpAndPromote(end) : readAgainAndPromote(cut);
+    return others.isEmpty() && !hadConsumers ? catchUpAndPromote(end) : readAgainAndPromote(cut);
   }
 
   /**
    * A quiesced primary still writes WAL. Its position is read again after the detach, so that no
-   * other standby can be ahead of the target.
+   * other standby or logical consumer can be ahead of the target.
    */
   private FailoverResult readAgainAndPromote(Collection<StandbyPosition> others)
       throws FailoverLogException, InterruptedException {
@@ -317,7 +344,12 @@ public final class Switchover {
     }
     failover.authorizer().requireLastRecord();
     // The reported outage must not include the duration of the hook.
-    failover.hooks().beforeFailureHook(() -> report.released(primary, reason));
+    failover
+        .hooks()
+        .beforeFailureHook(() -> {
+          resumeClients.run();
+          report.released(primary, reason);
+        });
     FailoverResult end = failover.rollBack(rule, reason);
     if (end instanceof FailoverResult.Suspended suspended) {
       return new FailoverResult.Suspended(suspended.reason(), reason);

@@ -74,8 +74,8 @@ final class MaintenanceChecks {
                   facts
                       .standbys()
                       .flatMap(standby -> StandbyFindings.logicalSlotsLacking(facts, standby)),
-              "{node} lacks the logical slots {name}: after its promotion, subscribers"
-                  + " and change data capture would stop or miss rows.",
+              "{node} lacks the logical slots {name}: after a failover, or a switchover without"
+                  + " preserve_logical_slots, their consumers would stop or miss rows.",
               "On PostgreSQL 17 or later, set failover = true on the slot. On the"
                   + " standby, set sync_replication_slots, hot_standby_feedback,"
                   + " primary_slot_name and a dbname in primary_conninfo. On older versions,"

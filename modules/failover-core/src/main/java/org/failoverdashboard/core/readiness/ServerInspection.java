@@ -3,6 +3,7 @@ package org.failoverdashboard.core.readiness;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param facts all other results, see {@link Fact}
  */
 public record ServerInspection(
-    Node node, @Nullable Refusal refusal, List<NodePrivilege> rights, List<Fact> facts) {
+    Node node,
+    @Nullable Refusal refusal,
+    List<NodePrivilege> rights,
+    List<Fact> facts,
+    LogicalSlotState logicalSlots) {
+
+  /** Creates the result for a server without logical decoding. */
+  public ServerInspection(
+      Node node, @Nullable Refusal refusal, List<NodePrivilege> rights, List<Fact> facts) {
+    this(node, refusal, rights, facts, LogicalSlotState.NONE);
+  }
 
   /**
    * @param sqlState as PostgreSQL or the driver gives it
@@ -169,7 +180,7 @@ public record ServerInspection(
   /** This inspection with more facts. */
   public ServerInspection and(List<Fact> more) {
     return new ServerInspection(
-        node, refusal, rights, Stream.concat(facts.stream(), more.stream()).toList());
+        node, refusal, rights, Stream.concat(facts.stream(), more.stream()).toList(), logicalSlots);
   }
 
   boolean answered() {

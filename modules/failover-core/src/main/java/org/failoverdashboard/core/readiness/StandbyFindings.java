@@ -9,6 +9,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
@@ -134,6 +135,7 @@ final class StandbyFindings {
   static Stream<Hit> logicalSlotsLacking(ReadinessContext facts, ServerInspection standby) {
     return facts.primary().stream()
         .flatMap(primary -> primary.all(Kind.LOGICAL_SLOT))
+        .filter(slot -> !LogicalSlot.isCopy(slot.name()))
         .filter(slot ->
             standby
                 .all(Kind.LOGICAL_SLOT)

@@ -6,9 +6,13 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.core.slots.LogicalSlot;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /** Checks for conditions that block a switchover but not a failover. */
@@ -65,6 +69,17 @@ final class SwitchoverChecks {
                   + " {name} while fenced, and those writes would be lost.",
               "Remove the override of default_transaction_read_only or of" + " synchronous_commit.",
               "{value}"),
+          new ReadinessCheck(
+              LogicalSlotRules.LOSS,
+              FORBIDS_SWITCHOVER,
+              "the policy preserves logical slots, and a standby cannot take one over",
+              SwitchoverChecks::lostLogicalSlots,
+              "{node} would lose these logical slots in a switchover: {name}.",
+              "A new slot or standby is normally ready within a minute, if the consumer is running."
+                  + " Otherwise fix the stated cause. If no copy appears, check that the Failover"
+                  + " Dashboard role can connect to the slot's database. To accept the loss,"
+                  + " override logical-slot-loss.",
+              null),
           new ReadinessCheck(
               "no-wal",
               FORBIDS_SWITCHOVER,
@@ -128,6 +143,21 @@ final class SwitchoverChecks {
                   + " WHERE backend_type = 'client backend' ORDER BY xact_start"));
 
   private SwitchoverChecks() {}
+
+  private static Stream<Hit> lostLogicalSlots(ReadinessContext facts) {
+    List<LogicalSlot> originals =
+        facts
+            .primary()
+            .filter(_ -> facts.cluster().policy().preserveLogicalSlots())
+            .map(primary -> primary.logicalSlots().originals())
+            .orElse(List.of());
+    return facts
+        .standbys()
+        .filter(standby -> standby.node().promotion() != Promotion.NEVER)
+        .flatMap(standby ->
+            new LogicalSlotRules(originals, standby.logicalSlots())
+                .losses().stream().map(loss -> Hit.on(standby, loss, "")));
+  }
 
   /**
    * What the startup process waits for while it neither replays nor waits for the next WAL

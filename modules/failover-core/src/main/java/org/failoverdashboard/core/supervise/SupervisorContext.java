@@ -9,6 +9,7 @@ import org.failoverdashboard.core.plan.FailoverListener;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
@@ -31,6 +32,7 @@ public record SupervisorContext(
     PatroniClient patroni,
     Poolers poolers,
     HookRunner hooks,
+    SlotHandover.Factory slots,
     ErrorListener errors) {
 
   /** Receives errors that the supervisor handles by retrying, so that their cause is not lost. */
@@ -69,6 +71,7 @@ public record SupervisorContext(
         PatroniClient.NONE,
         Poolers.NONE,
         HookRunner.NONE,
+        SlotHandover.Factory.NONE,
         ErrorListener.NONE);
   }
 

@@ -18,7 +18,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OperationBlockersTest {
   @Test
   void everyOverrideDescribesItsRisk() {
-    assertThat(OperationBlockers.RISKS).containsOnlyKeys(ManualFailoverRequest.OVERRIDABLE);
+    assertThat(OperationBlockers.RISKS)
+        .containsOnlyKeys(
+            Stream.concat(
+                    ManualFailoverRequest.OVERRIDABLE.stream(),
+                    SwitchoverRules.OVERRIDABLE.stream())
+                .toList());
     assertThat(OperationBlockers.RISKS.values()).allSatisfy(risk -> assertThat(risk).endsWith("."));
   }
 

@@ -22,6 +22,7 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
    */
   private static final long TRAIL = 30;
 
+  HookRunner hooks = HookRunner.NONE;
   boolean readOnly;
   boolean targetStuck;
 
@@ -42,6 +43,11 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   LivingWorld(TestCluster cluster) {
     super(cluster);
     server("alpha").down = false;
+  }
+
+  @Override
+  public HookRunner hooks() {
+    return hooks;
   }
 
   boolean alphaTakesWrites() {

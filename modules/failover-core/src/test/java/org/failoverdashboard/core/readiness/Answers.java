@@ -19,6 +19,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
+import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
@@ -35,6 +36,8 @@ final class Answers {
   private TimingProfile profile = TimingProfile.BALANCED;
   private final Map<String, List<Fact>> facts = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
+  private final Map<String, LogicalSlotState> logicalSlots = new LinkedHashMap<>();
+  private boolean preservesLogicalSlots = true;
   private final Set<String> missing = new TreeSet<>();
   static final UUID OURS = new UUID(0, 1);
   static final UUID THEIRS = new UUID(0, 2);
@@ -86,6 +89,16 @@ final class Answers {
     return Objects.requireNonNull(facts.get(node), node);
   }
 
+  Answers logicalSlots(String node, LogicalSlotState state) {
+    logicalSlots.put(node, state);
+    return this;
+  }
+
+  Answers ignoringLogicalSlots() {
+    preservesLogicalSlots = false;
+    return this;
+  }
+
   Answers refuses(String node, String sqlState) {
     refusals.put(node, new Refusal(sqlState, "says no"));
     return this;
@@ -135,7 +148,10 @@ final class Answers {
         base.observations()
             .with(
                 declared.with(
-                    profile.applyTo(declared.policy()).with(PolicyField.SYNCHRONOUS_GOAL, goal))),
+                    profile
+                        .applyTo(declared.policy())
+                        .with(PolicyField.SYNCHRONOUS_GOAL, goal)
+                        .with(PolicyField.PRESERVE_LOGICAL_SLOTS, preservesLogicalSlots))),
         base.diagnosis(),
         base.votes(),
         base.circumstances(),
@@ -178,7 +194,12 @@ final class Answers {
   private ServerInspection inspection(String name) {
     @Nullable Refusal refusal = refusals.get(name);
     return refusal == null
-        ? new ServerInspection(cluster.node(name), null, rights(), facts(name))
+        ? new ServerInspection(
+            cluster.node(name),
+            null,
+            rights(),
+            facts(name),
+            logicalSlots.getOrDefault(name, LogicalSlotState.NONE))
         : new ServerInspection(cluster.node(name), refusal, List.of(), List.of());
   }
 

@@ -493,6 +493,8 @@ class ReadinessTableTest {
                     .says("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "ready"),
             "logical-slot-stays gamma"),
         new Case(
+            LogicalSlotLossTest::withSlot, "logical-slot-loss beta", "logical-slot-loss gamma"),
+        new Case(
             it ->
                 it.set("beta", "synchronized_standby_slots", "beta, gamma")
                     .says("beta", Kind.SLOT, "gamma", "", ""),

@@ -10,6 +10,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.HookRunner;
+import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
@@ -84,6 +85,7 @@ class ClusterSupervisorYieldingTest {
                 new UnconfiguredPatroni(),
                 Poolers.NONE,
                 HookRunner.NONE,
+                SlotHandover.Factory.NONE,
                 SupervisorContext.ErrorListener.NONE));
     supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 

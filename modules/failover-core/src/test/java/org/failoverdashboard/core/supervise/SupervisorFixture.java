@@ -25,6 +25,7 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -172,6 +173,7 @@ public final class SupervisorFixture
         PatroniClient.NONE,
         Poolers.NONE,
         HookRunner.NONE,
+        SlotHandover.Factory.NONE,
         (action, error) -> errors.add(action + ": " + error.getMessage()));
   }
 

@@ -81,6 +81,7 @@ import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
+import org.failoverdashboard.failover.internal.servers.LogicalSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.failover.internal.servers.PatroniRestClient;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
@@ -194,6 +195,7 @@ public final class FailoverAssembly {
   private final PatroniRestClient patroni;
   private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
+  private final LogicalSlotReconciler logicalSlots;
   private final FenceMonitor fenceMonitor;
   private final ClientRouter clients;
   private final DrillSwitchback drillSwitchback;
@@ -285,6 +287,18 @@ public final class FailoverAssembly {
             given.threads(),
             errors::failed);
     readiness.includeClientProblems(clients::problems);
+    this.logicalSlots =
+        new LogicalSlotReconciler(
+            given.connections(),
+            given.watches(),
+            readiness,
+            readiness::logicalSlots,
+            seen -> snapshotFactory.snapshot(seen).circumstances().failoverRunning(),
+            lease,
+            emitter,
+            this::errorsOf,
+            given.threads(),
+            given.time());
     this.walSenderBlocker = new WalSenderBlocker(given.connections(), given.threads());
     this.supervisorRegistry =
         new SupervisorRegistry(
@@ -345,6 +359,7 @@ public final class FailoverAssembly {
             given.watches(),
             snapshotFactory,
             readiness,
+            node -> logicalSlots.preparing().contains(node),
             lease);
     this.appointments =
         new DefaultSwitchoverScheduler(
@@ -376,12 +391,15 @@ public final class FailoverAssembly {
                     "read the instances",
                     () -> snapshotFactory.observers(jdbcVoteStore.observers())),
                 new Job("read the running failovers", supervisorRegistry::readRecords),
+                new Job("maintain logical slots", logicalSlots::reconcile),
                 new Job("advance evacuations and failbacks", regionMoveExecutor::reconcile),
                 new Job("start scheduled switchovers", appointments::reconcile),
                 new Job("read the pending operations", supervisorRegistry::dispatchOperations),
                 new Job("rejoin former primaries", rejoinCoordinator::reconcile),
                 new Job("run restarts and rebuilds", jobExecutor::reconcile),
-                new Job("switch back after drills", drillSwitchback::submitDue),
+                new Job(
+                    "switch back after drills",
+                    () -> drillSwitchback.submitDue(logicalSlots.preparing())),
                 new Job("check the fence command and hooks", () -> hooks.refresh(readiness)),
                 new Job("expire approval requests", approvals::expire),
                 new Job("read the ownership records", ownershipStore::read)),
@@ -458,7 +476,12 @@ public final class FailoverAssembly {
         patroni,
         clients,
         hooks,
-        (action, error) -> errors.failed(action, nameOf(cluster), error));
+        logicalSlots,
+        errorsOf(cluster));
+  }
+
+  private SupervisorContext.ErrorListener errorsOf(ClusterId cluster) {
+    return (action, error) -> errors.failed(action, nameOf(cluster), error);
   }
 
   private String nameOf(ClusterId cluster) {

@@ -83,7 +83,7 @@ final class InventoryDocumentValidator {
         each(fieldValidator, "nodes", form.nodes(), (node, at) -> node(node, kept, at));
     unique(fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     onePrimary(fieldValidator, nodes);
-    // Omitting the profile or the synchronous goal must not change them on an existing cluster.
+    // Omitting these fields must not change them on an existing cluster.
     Policy defaults =
         stored
             .cluster(name)
@@ -92,7 +92,8 @@ final class InventoryDocumentValidator {
                     .profile()
                     .applyTo(Policy.DEFAULT)
                     .with(PolicyField.SYNCHRONOUS_GOAL, it.policy().synchronousGoal())
-                    .with(PolicyField.ON_NO_STANDBY, it.policy().onNoStandby()))
+                    .with(PolicyField.ON_NO_STANDBY, it.policy().onNoStandby())
+                    .with(PolicyField.PRESERVE_LOGICAL_SLOTS, it.policy().preserveLogicalSlots()))
             .orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         name,

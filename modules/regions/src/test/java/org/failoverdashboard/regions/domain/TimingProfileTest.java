@@ -10,6 +10,7 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
 
 class TimingProfileTest {
@@ -40,12 +41,17 @@ class TimingProfileTest {
         PolicyForm.EMPTY
             .with(PolicyField.PROFILE, "fastest")
             .with(PolicyField.SHUTDOWN_GRACE_MS, 7);
-    assertThat(ofNewCluster(form)).isEqualTo(Policy.FASTEST.with(PolicyField.SHUTDOWN_GRACE_MS, 7));
+    assertThat(ofNewCluster(form))
+        .isEqualTo(
+            TimingProfile.FASTEST.applyTo(Policy.DEFAULT).with(PolicyField.SHUTDOWN_GRACE_MS, 7));
   }
 
   @Test
   void changingOnlyTheProfileOfAnExportChangesTheDelays() {
-    assertThat(ofNewCluster(PolicyForm.of(Policy.FASTEST).with(PolicyField.PROFILE, "balanced")))
+    assertThat(
+            ofNewCluster(
+                PolicyForm.of(TimingProfile.FASTEST.applyTo(Policy.DEFAULT))
+                    .with(PolicyField.PROFILE, "balanced")))
         .isEqualTo(Policy.DEFAULT);
   }
 

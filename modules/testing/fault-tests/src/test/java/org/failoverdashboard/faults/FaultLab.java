@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
@@ -76,6 +77,7 @@ final class FaultLab implements AutoCloseable {
     redis.start();
     this.redisProxy = FaultProxy.forClients(new HostPort("127.0.0.1", redis.port()), time);
     this.cluster = LabCluster.start(plan.spec(directory), time);
+    plan.setUp.accept(cluster);
     this.room = new LabControlDatabase(directory);
     room.declare(cluster.name(), cluster.nodes(), policy);
     this.rejoinTarget = plan.rejoins ? RejoinTarget.open(cluster, directory, time) : null;
@@ -103,10 +105,23 @@ final class FaultLab implements AutoCloseable {
     private List<String> observers = List.of("one", "two", "three");
     private Map<String, String> parameters = Map.of();
     private boolean rejoins;
+    private @Nullable Path installed;
+    private Consumer<LabCluster> setUp = _ -> {};
     private Map<String, String> hooks = Map.of();
 
     /** No time has to pass between two tests. */
     private Policy policy = Policies.quick();
+
+    Plan installedIn(Path home) {
+      installed = home;
+      return this;
+    }
+
+    /** Runs before the writer and the instances start. */
+    Plan setUp(Consumer<LabCluster> action) {
+      setUp = action;
+      return this;
+    }
 
     Plan asynchronous() {
       synchronous = false;
@@ -154,7 +169,7 @@ final class FaultLab implements AutoCloseable {
           synchronous
               ? LabSpec.synchronous(CLUSTER, directory, regions)
               : LabSpec.asynchronous(CLUSTER, directory, regions);
-      return spec.with(parameters);
+      return (installed == null ? spec : spec.installedIn(installed)).with(parameters);
     }
   }
 

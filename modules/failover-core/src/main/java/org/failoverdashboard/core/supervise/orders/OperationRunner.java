@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.supervise.orders;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,12 +15,15 @@ import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperationException;
-import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.plan.SlotHandover;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Holds one cluster's pending operation, executes switchovers and records refusals. */
@@ -71,8 +75,8 @@ public final class OperationRunner {
   private static Decision decide(
       PendingOperation ordered, DecisionSnapshot snapshot, Readiness readiness) {
     return ordered.kind() == PendingOperation.Kind.DRILL
-        ? SwitchoverRules.drill(snapshot, ordered.target(), readiness)
-        : SwitchoverRules.decide(snapshot, ordered.target(), readiness);
+        ? SwitchoverRules.drill(snapshot, ordered.target(), readiness, ordered.lifts())
+        : SwitchoverRules.decide(snapshot, ordered.target(), readiness, ordered.lifts());
   }
 
   /** Checks readiness before writes are stopped, then executes the switchover. */
@@ -90,12 +94,26 @@ public final class OperationRunner {
     if (preflightChecks.claimOwnership(seen).watchedOnly()) {
       return; // The next attempt refuses the operation with the reason.
     }
+    Cluster cluster = seen.observations().cluster();
+    Node target = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    SlotHandover slots;
     try {
-      if (supervisorContext.poolers().pause(seen.observations().cluster(), decision.subject())) {
+      slots =
+          supervisorContext
+              .slots()
+              .prepare(cluster, target, ordered.lifts().contains(LogicalSlotRules.LOSS));
+    } catch (NodeOperationException error) {
+      refuse(ordered, refusal(LogicalSlotRules.LOSS, decision, error.reason()), token);
+      return;
+    }
+    Runnable resumePoolers = () -> supervisorContext.poolers().resume(ordered.cluster());
+    try (slots) {
+      if (supervisorContext.poolers().pause(cluster, decision.subject())) {
         // Draining can take seconds, in which the cluster may have changed.
         snapshot = snapshotFactory.snapshot(state.observed().orElse(seen));
         decision =
-            SwitchoverRules.decide(snapshot, decision.subject(), readiness).outcome()
+            SwitchoverRules.decide(snapshot, decision.subject(), readiness, ordered.lifts())
+                        .outcome()
                     == DecisionOutcome.SWITCH_OVER
                 ? decision
                 : refusal(
@@ -114,22 +132,28 @@ public final class OperationRunner {
               .claim(ordered.id(), incident, preFailoverTopology, decision, token);
       state.takeClaim(claim);
       state.switchOver(
-          claim, state.openRequestedIncident(ordered, decision, claim), Switchover::begin);
+          claim,
+          state.openRequestedIncident(ordered, decision, claim),
+          switchover -> switchover.begin(slots, resumePoolers));
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);
       // The operation stays pending, and is retried until it expires.
     } catch (NodeOperationException notPaused) {
-      supervisorContext.poolers().resume(ordered.cluster());
+      resumePoolers.run();
       refuse(ordered, refusal(decision, notPaused.reason()), token);
     } finally {
-      supervisorContext.poolers().resume(ordered.cluster());
+      resumePoolers.run();
     }
   }
 
   /** Turns an accepted switchover into a refusal because of its poolers. */
   static Decision refusal(Decision accepted, String reason) {
+    return refusal("pooler-not-paused", accepted, reason);
+  }
+
+  private static Decision refusal(String rule, Decision accepted, String reason) {
     return new Decision(
-        "pooler-not-paused",
+        rule,
         DecisionOutcome.REFUSE,
         reason,
         accepted.subject(),

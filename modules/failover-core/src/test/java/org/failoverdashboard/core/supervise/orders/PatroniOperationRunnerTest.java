@@ -15,6 +15,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.Poolers;
@@ -87,6 +88,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
             this,
             Poolers.NONE,
             HookRunner.NONE,
+            SlotHandover.Factory.NONE,
             SupervisorContext.ErrorListener.NONE);
     return room.supervisor(supervisorContext);
   }

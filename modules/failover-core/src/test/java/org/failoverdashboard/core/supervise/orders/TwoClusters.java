@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.HookRunner;
+import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.Poolers;
@@ -159,6 +160,7 @@ abstract class TwoClusters implements PatroniClient {
             this,
             Poolers.NONE,
             HookRunner.NONE,
+            SlotHandover.Factory.NONE,
             SupervisorContext.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
     ClusterSupervisor supervisor = room.supervisor(supervisorContext);

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -71,6 +72,7 @@ public final class RegionMoveExecutor {
   private final MonitoringService watches;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
+  private final Predicate<NodeId> awaitsLogicalSlots;
   private final Leadership leadership;
 
   public RegionMoveExecutor(
@@ -81,6 +83,7 @@ public final class RegionMoveExecutor {
       MonitoringService watches,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
+      Predicate<NodeId> awaitsLogicalSlots,
       Leadership leadership) {
     this.moves = moves;
     this.store = store;
@@ -89,6 +92,7 @@ public final class RegionMoveExecutor {
     this.watches = watches;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
+    this.awaitsLogicalSlots = awaitsLogicalSlots;
     this.leadership = leadership;
   }
 
@@ -280,7 +284,9 @@ public final class RegionMoveExecutor {
     return watches
         .cluster(home.cluster())
         .map(snapshotFactory::snapshot)
-        .filter(seen -> SwitchoverTargets.isCaughtUp(seen, home.node()))
+        .filter(seen ->
+            SwitchoverTargets.isCaughtUp(seen, home.node())
+                && !awaitsLogicalSlots.test(home.node()))
         .isPresent();
   }
 

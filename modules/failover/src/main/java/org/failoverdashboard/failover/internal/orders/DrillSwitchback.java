@@ -1,10 +1,12 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * Requests the switchover back after a drill, once the former primary streams again.
@@ -18,15 +20,16 @@ public final class DrillSwitchback {
       LeaseGuardedStatements.HELD
           + """
           insert into operation (id, cluster_id, kind, target, reason, ordered_kind, ordered_by,
-                                 expires_at, request_digest)
+                                 expires_at, request_digest, lifts)
           select ?, there.cluster_id, 'DRILL', failover.old_primary,
                  left('back after the drill: ' || there.reason, 2000),
                  there.ordered_kind, there.ordered_by, clock_timestamp() + interval '60 s',
-                 'back-of-' || there.id
+                 'back-of-' || there.id, there.lifts
           from held, operation there join failover on failover.id = there.id
           where there.kind = 'DRILL' and there.request_digest not like 'back-of-%'
             and failover.state = 'COMPLETED'
-            and failover.rejoined_at > clock_timestamp() - interval '60 s'
+            and failover.rejoined_at > clock_timestamp() - interval '3 min'
+            and failover.old_primary::text <> all (?)
             and failover.rejoined_at < failover.ended_at + interval '10 min'
             and not exists (select from region_move
                             where region_move.drill and region_move.ordered_by = there.ordered_by
@@ -51,11 +54,19 @@ public final class DrillSwitchback {
     this.idGenerator = idGenerator;
   }
 
-  /** Submits at most one switchover back. Called every second. */
-  public void submitDue() throws FailoverLogException {
+  /**
+   * Submits at most one switchover back. Called every second.
+   *
+   * @param preparing the nodes whose logical slots are still being copied
+   */
+  public void submitDue(Set<NodeId> preparing) throws FailoverLogException {
     if (leadership.leading()) {
       UUID back = idGenerator.next();
-      statements.update(SEND_BACK, leadership.token(), back);
+      statements.update(
+          SEND_BACK,
+          leadership.token(),
+          back,
+          preparing.stream().map(node -> node.value().toString()).toArray(String[]::new));
     }
   }
 }

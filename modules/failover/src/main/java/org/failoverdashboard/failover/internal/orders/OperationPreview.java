@@ -75,8 +75,8 @@ public final class OperationPreview implements DefaultOperationService.Preview {
       }
     }
     return switch (request.kind()) {
-      case SWITCHOVER -> SwitchoverRules.decide(snapshot, target, asked(seen));
-      case DRILL -> SwitchoverRules.drill(snapshot, target, asked(seen));
+      case SWITCHOVER -> SwitchoverRules.decide(snapshot, target, asked(seen), request.lifts());
+      case DRILL -> SwitchoverRules.drill(snapshot, target, asked(seen), request.lifts());
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
           ReadinessRules.permitted(

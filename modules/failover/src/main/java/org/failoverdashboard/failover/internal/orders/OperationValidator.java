@@ -7,6 +7,7 @@ import java.util.Set;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.OperationService.Request;
@@ -66,7 +67,12 @@ public final class OperationValidator {
   }
 
   private void lifts(Request request, List<Violation> wrong) {
-    Set<String> known = request.kind() == Operation.Kind.FAILOVER ? liftable : Set.of();
+    Set<String> known =
+        switch (request.kind()) {
+          case FAILOVER -> liftable;
+          case SWITCHOVER, DRILL -> SwitchoverRules.OVERRIDABLE;
+          case ADOPT, COMMIT_ALONE -> Set.of();
+        };
     for (int i = 0; i < request.lifts().size(); i++) {
       String lifted = request.lifts().get(i);
       if (!known.contains(lifted)) {
@@ -77,7 +83,7 @@ public final class OperationValidator {
 
   private static String unknown(String lifted, Set<String> known) {
     return known.isEmpty()
-        ? lifted + " cannot be overridden: only a failover accepts overrides"
+        ? lifted + " cannot be overridden: this operation accepts no overrides"
         : lifted
             + " cannot be overridden; allowed values: "
             + String.join(", ", known.stream().sorted().toList());

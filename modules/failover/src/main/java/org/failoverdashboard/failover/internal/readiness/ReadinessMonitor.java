@@ -32,6 +32,7 @@ import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -273,6 +274,13 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Returns the last known ownership; empty before the first check. */
   Optional<OwnershipResolver> ownership(ClusterId cluster) {
     return Optional.ofNullable(known.get(cluster)).map(Known::acts);
+  }
+
+  /** Returns the logical slots of each node at the last check. */
+  public List<LogicalSlotState> logicalSlots(ClusterId cluster) {
+    return ownership(cluster).map(OwnershipResolver::servers).orElse(List.of()).stream()
+        .map(ServerInspection::logicalSlots)
+        .toList();
   }
 
   /** Drops the cached result, so that the cluster is checked again soon. */

@@ -16,7 +16,9 @@ import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
+import org.failoverdashboard.failover.internal.servers.LogicalSlotSql;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -314,7 +316,18 @@ final class ReadinessQueries {
     if (given(rights, PrivilegeQueries.SUPERUSERS)) {
       askOfFiles(connection, MISSING_PROGRAM, facts);
     }
-    return new ServerInspection(node, null, rights, facts);
+    boolean decodes =
+        facts.stream()
+            .anyMatch(it ->
+                it.kind() == Kind.SETTING
+                    && it.name().equals("wal_level")
+                    && it.value().equals("logical"));
+    return new ServerInspection(
+        node,
+        null,
+        rights,
+        facts,
+        decodes ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE);
   }
 
   /**

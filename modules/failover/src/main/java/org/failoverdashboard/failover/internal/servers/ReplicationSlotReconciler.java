@@ -103,7 +103,7 @@ public final class ReplicationSlotReconciler {
     return !cluster.paused() && !preflightChecks.cached(cluster.id()).watchedOnly();
   }
 
-  private static boolean takesWrites(ClusterObserved seen) {
+  static boolean takesWrites(ClusterObserved seen) {
     return switch (seen.diagnosis().kind()) {
       case HEALTHY, DEGRADED, COMMITS_STALLED -> true;
       // WAL that a slot keeps too long may be what fills the disk, or fills the next one.

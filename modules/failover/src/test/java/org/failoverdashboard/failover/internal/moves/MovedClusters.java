@@ -245,6 +245,7 @@ abstract class MovedClusters extends ThreeClusters {
             watching,
             snapshotFactory,
             PreflightChecks.NONE,
+            _ -> false,
             watching);
   }
 

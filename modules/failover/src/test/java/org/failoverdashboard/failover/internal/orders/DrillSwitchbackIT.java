@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
@@ -23,17 +24,20 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   @Test
   void switchesBackOnceWhenTheFormerPrimaryStreams() throws SQLException, FailoverLogException {
     UUID there = drill();
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(ledger().pendingOperations()).isEmpty();
 
     control.execute("update failover set rejoined_at = clock_timestamp()");
     lease.renew();
-    drills().submitDue();
-    drills().submitDue();
+    drills().submitDue(Set.of(old.id()));
+    assertThat(ledger().pendingOperations()).as("while its slots are copied").isEmpty();
+    drills().submitDue(Set.of());
+    drills().submitDue(Set.of());
 
     PendingOperation back = ledger().pendingOperations().getFirst();
     assertThat(back.kind()).isEqualTo(PendingOperation.Kind.DRILL);
     assertThat(back.target()).isEqualTo(old.id());
+    assertThat(back.lifts()).containsExactly("logical-slot-loss");
     assertThat(back.by()).isEqualTo(ADMIN);
     assertThat(back.reason()).isEqualTo("back after the drill: to see it");
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(back.id(), there);
@@ -41,7 +45,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     control.execute(
         "update failover set id = '%s', rejoined_at = clock_timestamp() where id = '%s'"
             .formatted(back.id(), there));
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(orders().page(null, 10)).hasSize(2);
   }
 
@@ -51,12 +55,12 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     control.execute(
         "update failover set rejoined_at = clock_timestamp(), ended_at = ended_at - interval '11"
             + " min'");
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(ledger().pendingOperations()).isEmpty();
 
     control.execute("update failover set ended_at = clock_timestamp()");
     control.execute("update lease set token = token + 1");
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(ledger().pendingOperations()).isEmpty();
 
     control.execute("update lease set token = token - 1");
@@ -65,7 +69,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
         "update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED' where id = '"
             + other
             + "'");
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(ledger().pendingOperations()).isEmpty();
   }
 
@@ -81,11 +85,11 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     drill("move " + move + " " + UUID.randomUUID() + " 1");
     control.execute("update failover set rejoined_at = clock_timestamp()");
 
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(ledger().pendingOperations()).isEmpty();
 
     control.execute("update region_move set drill = false");
-    drills().submitDue();
+    drills().submitDue(Set.of());
     assertThat(ledger().pendingOperations()).as("by this alone").hasSize(1);
   }
 
@@ -95,7 +99,8 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
 
   /** A drill whose way there is completed. */
   private UUID drill(@Nullable String key) throws FailoverLogException {
-    Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
+    Request request =
+        new Request("orders", Kind.DRILL, "heir", List.of("logical-slot-loss"), "to see it");
     UUID id = orders().submit(request, ADMIN, key);
     complete(claim(id));
     return id;

@@ -41,6 +41,8 @@ import java.util.List;
  * @param dataLossDelay how long to wait for the primary to return if a failover may lose data
  * @param synchronousGoal the goal for which {@code synchronous_standby_names} is maintained
  * @param onNoStandby what the primary does while no standby meets that goal
+ * @param preserveLogicalSlots whether logical slots are kept on the standbys, and a switchover that
+ *     would lose one needs an override
  */
 public record Policy(
     boolean automaticFailover,
@@ -69,7 +71,8 @@ public record Policy(
     Duration shutdownGrace,
     Duration dataLossDelay,
     SynchronousGoal synchronousGoal,
-    NoStandbyAction onNoStandby) {
+    NoStandbyAction onNoStandby,
+    boolean preserveLogicalSlots) {
 
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.
@@ -77,7 +80,8 @@ public record Policy(
   public static final Policy FASTEST = TimingProfile.FASTEST.applyTo(PolicyField.standard());
 
   /** The policy of a new cluster. */
-  public static final Policy DEFAULT = TimingProfile.BALANCED.applyTo(FASTEST);
+  public static final Policy DEFAULT =
+      TimingProfile.BALANCED.applyTo(FASTEST).with(PolicyField.PRESERVE_LOGICAL_SLOTS, true);
 
   public Policy {
     regionOrder = List.copyOf(regionOrder);

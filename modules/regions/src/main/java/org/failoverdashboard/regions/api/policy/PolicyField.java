@@ -47,7 +47,9 @@ public enum PolicyField {
   SHUTDOWN_GRACE_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
   DATA_LOSS_DELAY_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
   SYNCHRONOUS_GOAL("none"),
-  ON_NO_STANDBY("block");
+  ON_NO_STANDBY("block"),
+  /** Off for stored policies, so that an upgrade changes no server and blocks no switchover. */
+  PRESERVE_LOGICAL_SLOTS(false);
 
   /** Constants for the defaults and limits. */
   private static final class Unit {

@@ -39,7 +39,8 @@ public record PolicyForm(
     @Nullable Long shutdownGraceMs,
     @Nullable Long dataLossDelayMs,
     @Nullable String synchronousGoal,
-    @Nullable String onNoStandby) {
+    @Nullable String onNoStandby,
+    @Nullable Boolean preserveLogicalSlots) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.empty();

@@ -1,0 +1,70 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.failoverdashboard.regions.api.hooks.Hook;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.junit.jupiter.api.Test;
+
+/** How a switchover treats logical consumers and pooled clients. */
+final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover, HookRunner {
+  private boolean slotLost;
+  private long consumerPosition;
+
+  @Test
+  void consumersStopBeforeThePromotionPoint() throws InterruptedException {
+    world.busyWithItself = true;
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(consumerPosition).isLessThanOrEqualTo(world.fork);
+    assertThat(world.log)
+        .containsSubsequence(
+            "quiesce alpha", "stop consumers", "quiesce alpha", "promote beta", "slots moved");
+  }
+
+  @Test
+  void lostSlotRollsBackAndResumesClientsBeforeTheFailureHook() throws InterruptedException {
+    slotLost = true;
+    world.hooks = this;
+
+    assertThat(switchOver()).isEqualTo(new FailoverResult.Abandoned("logical-slot-loss", "cdc"));
+    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.log)
+        .containsSubsequence("release alpha", "resume clients", "AFTER_FAILURE")
+        .doesNotContain("slots moved");
+  }
+
+  private FailoverResult switchOver() throws InterruptedException {
+    return switchover().begin(this, () -> world.log.add("resume clients"));
+  }
+
+  @Override
+  public boolean stopConsumers() throws NodeOperationException {
+    world.call("stop consumers");
+    if (slotLost) {
+      throw new NodeOperationException(false, "cdc");
+    }
+    consumerPosition = world.server("alpha").position;
+    return true;
+  }
+
+  @Override
+  public void complete() {
+    world.log.add("slots moved");
+  }
+
+  @Override
+  public boolean has(Hook hook, Cluster of) {
+    return true;
+  }
+
+  @Override
+  public Optional<String> run(
+      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) {
+    world.log.add(hook.name());
+    return Optional.empty();
+  }
+}

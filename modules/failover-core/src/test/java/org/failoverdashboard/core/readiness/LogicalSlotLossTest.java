@@ -1,0 +1,79 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.slots.LogicalSlotRules.LOSS;
+
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.OperationBlocker;
+import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.slots.LogicalSlot;
+import org.failoverdashboard.core.slots.LogicalSlotState;
+import org.junit.jupiter.api.Test;
+
+class LogicalSlotLossTest {
+  private static final LogicalSlotState WITH_SLOT =
+      new LogicalSlotState(
+          Set.of(),
+          0,
+          List.of(new LogicalSlot("cdc", "shop", "pgoutput", Lsn.parse("0/10"), 0, Set.of())));
+
+  private final Answers servers = withSlot(new Answers(TestCluster.healthy().drillsAllowed()));
+
+  static Answers withSlot(Answers servers) {
+    return servers.logicalSlots("alpha", WITH_SLOT);
+  }
+
+  private Decision switchover(String... overrides) {
+    return SwitchoverRules.decide(
+        servers.snapshot(), null, servers.readiness(), List.of(overrides));
+  }
+
+  @Test
+  void refusesAndOffersTheOverride() {
+    for (Decision decision :
+        List.of(
+            switchover(), SwitchoverRules.drill(servers.snapshot(), null, servers.readiness()))) {
+      assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
+      assertThat(decision.reason()).contains("beta would lose", "cdc (wal_level");
+      assertThat(decision.obstacles()).extracting(OperationBlocker::lift).containsExactly(LOSS);
+    }
+    assertThat(servers.readiness().ready()).as("ready for a failover").isTrue();
+  }
+
+  @Test
+  void overriddenSwitchoverStillNamesTheSlot() {
+    Decision decision = switchover(LOSS);
+
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
+    assertThat(decision.reason()).contains("cdc");
+    assertThat(decision.lifted()).extracting(GuardVeto::guard).containsExactly(LOSS);
+  }
+
+  @Test
+  void prefersAStandbyThatHasTheSlot() {
+    servers.logicalSlots("gamma", WITH_SLOT);
+
+    assertThat(switchover(LOSS).subject()).isEqualTo(servers.cluster.node("gamma").id());
+    assertThat(
+            SwitchoverRules.decide(
+                    servers.snapshot(), servers.cluster.node("beta").id(), servers.readiness())
+                .rule())
+        .isEqualTo(LOSS);
+  }
+
+  @Test
+  void onlyWarnsIfThePolicyDoesNotPreserveSlots() {
+    servers
+        .ignoringLogicalSlots()
+        .says("alpha", ServerInspection.Kind.LOGICAL_SLOT, "cdc", "shop", "");
+
+    assertThat(switchover().outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
+    assertThat(switchover().reason()).contains("lacks the logical slots cdc");
+  }
+}

@@ -1,0 +1,298 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.SlotHandover;
+import org.failoverdashboard.core.slots.LogicalSlot;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.slots.LogicalSlotState;
+import org.failoverdashboard.core.slots.LogicalSlotState.Condition;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.SupervisorContext.ErrorListener;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link LogicalSlotRules} to each node in the background. It queries only clusters in
+ * which the readiness checks have found a logical slot.
+ */
+public final class LogicalSlotReconciler implements SlotHandover.Factory {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(500);
+
+  /** How long an automatic switch back waits for the slots of a rejoined node. */
+  private static final Duration REJOIN_GRACE = Duration.ofMinutes(2);
+
+  /** A readiness check may have read a node this long before its result is dated. */
+  private static final Duration CHECK_DURATION = Duration.ofSeconds(3);
+
+  /** The background work for one node. */
+  private static final class Worker {
+    /** A switchover holds this, so that the slots that it has activated are not dropped. */
+    final ReentrantLock lock = new ReentrantLock();
+
+    volatile @Nullable Thread round;
+    volatile @Nullable Thread creation;
+    volatile long dueNanos;
+    volatile long notStandbyNanos;
+
+    Worker(long now) {
+      dueNanos = now;
+      notStandbyNanos = now;
+    }
+  }
+
+  private final NodeConnections connections;
+  private final MonitoringService monitoring;
+  private final PreflightChecks readiness;
+  private final Function<ClusterId, List<LogicalSlotState>> inspected;
+  private final Predicate<ClusterObserved> failoverRunning;
+  private final NodeSql sql;
+  private final LogicalSlotWriter writer;
+  private final Function<ClusterId, ErrorListener> errors;
+  private final ThreadFactory threads;
+  private final Time time;
+  private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
+  private volatile Set<NodeId> preparing = Set.of();
+
+  /**
+   * @param inspected the state of each node at the last readiness check
+   */
+  public LogicalSlotReconciler(
+      NodeConnections connections,
+      MonitoringService monitoring,
+      PreflightChecks readiness,
+      Function<ClusterId, List<LogicalSlotState>> inspected,
+      Predicate<ClusterObserved> failoverRunning,
+      Leadership leadership,
+      EventEmitter emitter,
+      Function<ClusterId, ErrorListener> errors,
+      ThreadFactory threads,
+      Time time) {
+    this.connections = connections;
+    this.monitoring = monitoring;
+    this.readiness = readiness;
+    this.inspected = inspected;
+    this.failoverRunning = failoverRunning;
+    this.sql = new NodeSql(connections, _ -> false);
+    this.writer =
+        new LogicalSlotWriter(sql, leadership, emitter, Actor.observer(monitoring.instanceName()));
+    this.errors = errors;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  /** Starts the rounds that are due, without waiting for them. */
+  public void reconcile() {
+    Set<NodeId> waiting = new HashSet<>();
+    for (ClusterObserved seen : monitoring.all()) {
+      Cluster cluster = seen.observations().cluster();
+      if (!needsAttention(cluster)) {
+        continue;
+      }
+      for (NodeObservations observed : seen.observations().nodes()) {
+        Node node = observed.node();
+        Worker worker = worker(node);
+        long now = time.nanoTime();
+        if (observed.current().filter(ServerState::inRecovery).isEmpty()) {
+          worker.notStandbyNanos = now;
+        }
+        if (isPreparing(cluster, node, worker)) {
+          waiting.add(node.id());
+        }
+        if (observed.current().isPresent()
+            && now - worker.dueNanos >= 0
+            && !isAlive(worker.round)
+            && mayChange(seen)) {
+          worker.dueNanos = now + INTERVAL.toNanos();
+          worker.round = start(() -> runRound(cluster.id(), node, worker));
+        }
+      }
+    }
+    preparing = Set.copyOf(waiting);
+  }
+
+  /** Returns the recently rejoined nodes that may still lack a logical slot. */
+  public Set<NodeId> preparing() {
+    return preparing;
+  }
+
+  private boolean needsAttention(Cluster cluster) {
+    boolean preserves = cluster.policy().preserveLogicalSlots() && cluster.nodes().size() > 1;
+    return inspected.apply(cluster.id()).stream()
+            .flatMap(server -> server.slots().stream())
+            .anyMatch(slot -> preserves || LogicalSlot.isCopy(slot.name()))
+        && !readiness.cached(cluster.id()).watchedOnly();
+  }
+
+  private boolean isPreparing(Cluster cluster, Node node, Worker worker) {
+    Readiness last = readiness.cached(cluster.id());
+    return time.nanoTime() - worker.notStandbyNanos < REJOIN_GRACE.toNanos()
+        && (last.askedNanos() - worker.notStandbyNanos < CHECK_DURATION.toNanos()
+            || last.findings().stream()
+                .anyMatch(found ->
+                    found.check().equals(LogicalSlotRules.LOSS)
+                        && node.name().equals(found.node())));
+  }
+
+  private boolean mayChange(ClusterObserved seen) {
+    return writer.leadership().leading()
+        && ReplicationSlotReconciler.takesWrites(seen)
+        && !seen.observations().cluster().paused()
+        && !failoverRunning.test(seen);
+  }
+
+  private void runRound(ClusterId id, Node node, Worker worker) {
+    if (node.maintenance() || !worker.lock.tryLock()) {
+      return;
+    }
+    try {
+      ClusterObserved seen = monitoring.cluster(id).filter(this::mayChange).orElse(null);
+      if (seen != null) {
+        apply(
+            seen.observations().cluster(),
+            seen.observations().primary().orElseThrow().node(),
+            node,
+            worker);
+      }
+    } catch (NodeOperationException | RuntimeException error) {
+      errors.apply(id).failed("maintain logical slots", error);
+    } finally {
+      worker.lock.unlock();
+    }
+  }
+
+  private void apply(Cluster cluster, Node primary, Node node, Worker worker)
+      throws NodeOperationException {
+    LogicalSlotState source = sql.on(primary, LogicalSlotSql::read);
+    LogicalSlotState own =
+        node.id().equals(primary.id()) ? source : sql.on(node, LogicalSlotSql::read);
+    // A switchover in the meantime may have dropped the slots that were read as the originals.
+    if (source.has(Condition.IN_RECOVERY)
+        || monitoring
+            .cluster(cluster.id())
+            .filter(this::mayChange)
+            .filter(it -> it.observations().cluster().equals(cluster))
+            .isEmpty()) {
+      return;
+    }
+    boolean candidate =
+        cluster.policy().preserveLogicalSlots()
+            && own.has(Condition.IN_RECOVERY)
+            && node.promotion() != Promotion.NEVER;
+    LogicalSlotRules rules = new LogicalSlotRules(candidate ? source.originals() : List.of(), own);
+    List<LogicalSlotRules.Task> creations = new ArrayList<>();
+    for (LogicalSlotRules.Task task : rules.tasks(cluster.policy().slotLimitBytes())) {
+      switch (task) {
+        case LogicalSlotRules.Create _ -> creations.add(task);
+        case LogicalSlotRules.Drop _ -> writer.execute(cluster, node, task, TIMEOUT);
+        case LogicalSlotRules.Advance _, LogicalSlotRules.Enable _ -> attempt(cluster, node, task);
+      }
+    }
+    if (!creations.isEmpty() && !isAlive(worker.creation)) {
+      // Creation waits for open transactions, so it must not delay other copies or a switchover.
+      Thread creation = start(() -> creations.forEach(task -> attempt(cluster, node, task)));
+      worker.creation = creation;
+      start(() -> assist(cluster, primary, node, creation));
+    }
+  }
+
+  /** One inaccessible database must not affect the slots of the others. */
+  private void attempt(Cluster cluster, Node node, LogicalSlotRules.Task task) {
+    try {
+      writer.execute(cluster, node, task, TIMEOUT);
+    } catch (NodeOperationException error) {
+      errors.apply(cluster.id()).failed("copy a logical slot", error);
+    }
+  }
+
+  /** Logs the snapshots that a creation waits for, and keeps it from blocking replay. */
+  private void assist(Cluster cluster, Node primary, Node standby, Thread creation) {
+    try {
+      while (!creation.join(SNAPSHOT_INTERVAL)) {
+        try {
+          sql.on(standby, LogicalSlotSql::cancelCreationOnConflict);
+          if (monitoring.cluster(cluster.id()).filter(this::mayChange).isPresent()) {
+            sql.on(primary, LogicalSlotSql::logSnapshot);
+          }
+        } catch (NodeOperationException error) {
+          errors.apply(cluster.id()).failed("copy a logical slot", error);
+        }
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public SlotHandover prepare(Cluster cluster, Node target, boolean lossAllowed)
+      throws NodeOperationException, InterruptedException {
+    if (!cluster.policy().preserveLogicalSlots()
+        || inspected.apply(cluster.id()).stream()
+            .noneMatch(it -> it.has(Condition.WAL_LEVEL_LOGICAL))) {
+      return SlotHandover.NONE;
+    }
+    ReentrantLock lock = worker(target).lock;
+    if (!lock.tryLock(JdbcSlotHandover.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new NodeOperationException(
+          false, target.name() + " is still advancing its logical slots; try again");
+    }
+    try {
+      JdbcSlotHandover handover =
+          new JdbcSlotHandover(
+              cluster,
+              target,
+              lossAllowed,
+              connections,
+              writer,
+              errors.apply(cluster.id()),
+              lock::unlock);
+      handover.prepare();
+      return handover;
+    } catch (NodeOperationException | RuntimeException error) {
+      lock.unlock();
+      throw error;
+    }
+  }
+
+  private Worker worker(Node node) {
+    return workers.computeIfAbsent(node.id(), _ -> new Worker(time.nanoTime()));
+  }
+
+  private Thread start(Runnable work) {
+    Thread thread = threads.newThread(work);
+    thread.setName("logical-slots");
+    thread.start();
+    return thread;
+  }
+
+  private static boolean isAlive(@Nullable Thread thread) {
+    return thread != null && thread.isAlive();
+  }
+}

@@ -1,0 +1,92 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.time.Duration;
+import java.util.Map;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.slots.LogicalSlot;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Changes logical slots while this instance is the leader, and records the changes as events. */
+record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitter, Actor instance) {
+  void execute(Cluster cluster, Node node, LogicalSlotRules.Task task, Duration timeout)
+      throws NodeOperationException {
+    requireLeader();
+    switch (task) {
+      case LogicalSlotRules.Enable(String setting) -> {
+        if (sql.onNewConnection(node, session -> LogicalSlotSql.enable(session, setting))) {
+          emitter.write(
+              cluster.name(),
+              "node.setting_enabled",
+              instance,
+              null,
+              "%s was turned on for %s to preserve logical slots".formatted(setting, node.name()),
+              Map.of("node", node.name(), "setting", setting));
+        }
+      }
+      case LogicalSlotRules.Create(LogicalSlot slot) -> {
+        if (sql.in(
+            slot.database(), node, session -> LogicalSlotSql.createCopy(session, slot, timeout))) {
+          report(
+              cluster,
+              node,
+              "node.slot_created",
+              slot.copyName(),
+              "a copy of the logical slot " + slot.name());
+        }
+      }
+      case LogicalSlotRules.Advance(LogicalSlot slot) ->
+          sql.in(
+              slot.database(), node, session -> LogicalSlotSql.advanceCopy(session, slot, timeout));
+      case LogicalSlotRules.Drop(String slot, String reason) -> {
+        if (sql.onNewConnection(node, session -> LogicalSlotSql.drop(session, slot))) {
+          report(cluster, node, "node.slot_dropped", slot, reason);
+        }
+      }
+    }
+  }
+
+  void activate(Cluster cluster, Node target, LogicalSlot slot) throws NodeOperationException {
+    requireLeader();
+    sql.in(slot.database(), target, session -> LogicalSlotSql.activateCopy(session, slot));
+    report(
+        cluster,
+        target,
+        "node.slot_created",
+        slot.name(),
+        "created from its copy for a switchover");
+  }
+
+  void dropOriginal(Cluster cluster, Node formerPrimary, LogicalSlot slot)
+      throws NodeOperationException {
+    requireLeader();
+    if (sql.on(formerPrimary, session -> LogicalSlotSql.dropOriginal(session, slot))) {
+      report(
+          cluster,
+          formerPrimary,
+          "node.slot_dropped",
+          slot.name(),
+          "it has moved to the new primary");
+    }
+  }
+
+  private void requireLeader() throws NodeOperationException {
+    if (!leadership.leading()) {
+      throw new NodeOperationException(false, "this instance is no longer the leader");
+    }
+  }
+
+  private void report(Cluster cluster, Node node, String type, String slot, String reason) {
+    emitter.write(
+        cluster.name(),
+        type,
+        instance,
+        null,
+        "slot " + slot + " of " + node.name() + ": " + reason,
+        Map.of("node", node.name(), "slot", slot));
+  }
+}

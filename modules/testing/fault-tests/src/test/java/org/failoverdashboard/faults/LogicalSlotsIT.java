@@ -1,0 +1,350 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.ZipFile;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.Operation.State;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.lab.writers.AcknowledgedCommit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.tukaani.xz.XZInputStream;
+
+/** Switches over under load, with pg_recvlogical consumers and only the privileges of roles.sql. */
+@Timeout(300)
+class LogicalSlotsIT {
+  private static final Actor ADMIN = Actor.person("admin");
+  private static final String CDC =
+      "select pg_create_logical_replication_slot('cdc', 'test_decoding')";
+
+  @TempDir Path directory;
+
+  @Test
+  @Tag("slow")
+  void consumerMissesNoChangeInASwitchover() throws Exception {
+    try (FaultLab lab =
+            plan(CDC)
+                .parameters(Map.of("wal_level", "logical", "hot_standby_feedback", "on"))
+                .start(directory);
+        SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
+      switchOver(lab, Kind.SWITCHOVER);
+      consumer.assertComplete();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void consumerMissesNoChangeInADrillOnVersion16(@TempDir Path home) throws Exception {
+    unpack("target/postgres-16.jar", home);
+    try (FaultLab lab = plan(CDC).installedIn(home).start(directory);
+        SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
+      LabNode first = lab.primary();
+      assertThat(sql(lab, first).text("show server_version")).startsWith("16.");
+      switchOver(lab, Kind.DRILL);
+      rejoinAndAwaitSwitchback(lab, first);
+      consumer.assertComplete();
+    }
+  }
+
+  /** The failover slot is synchronized to the target, and copied for the switch back. */
+  @Test
+  @Tag("long")
+  void consumersMissNoChangeInADrillOnVersion18() throws Exception {
+    try (FaultLab lab =
+            plan(
+                    CDC,
+                    "select pg_create_logical_replication_slot('native', 'test_decoding', failover => true)")
+                .start(directory);
+        SlotConsumer plain = new SlotConsumer(lab, "cdc");
+        SlotConsumer failover = new SlotConsumer(lab, "native")) {
+      LabNode first = lab.primary();
+      LabNode second = lab.standbys().getFirst();
+      assertThat(sql(lab, first).text("show server_version")).startsWith("18.");
+      lab.declare(lab.standbys().getLast(), "promotion", "NEVER");
+      sql(lab, first).execute("select pg_create_physical_replication_slot('second', true)");
+      lab.execute(
+          second,
+          "alter system set primary_slot_name = 'second'",
+          "alter system set primary_conninfo = '"
+              + FaultLab.text(second, "show primary_conninfo")
+              + " dbname=postgres'",
+          "select pg_reload_conf()");
+      await(
+          lab,
+          "the slot is synchronized",
+          () -> {
+            sql(lab, first).execute("select pg_log_standby_snapshot()");
+            return slots(lab, second, "synced and not temporary").contains("native");
+          });
+
+      switchOver(lab, Kind.DRILL);
+      lab.execute(
+          second,
+          "alter system reset primary_slot_name",
+          "alter system reset sync_replication_slots");
+      rejoinAndAwaitSwitchback(lab, first);
+
+      plain.assertComplete();
+      failover.assertComplete();
+      await(
+          lab,
+          "the failover option is kept",
+          () -> slots(lab, first, "failover").equals(List.of("native")));
+    }
+  }
+
+  /** Without a consumer, the slot never reaches the start of its copies. */
+  @Test
+  @Tag("long")
+  void losingASlotNeedsAnOverrideAndLeavesNoCopy() throws Exception {
+    try (FaultLab lab = plan(CDC, CDC.replace("cdc", "dropped")).start(directory)) {
+      LabNode first = lab.primary();
+      List<LabNode> standbys = lab.standbys();
+      awaitSlotCount(lab, standbys, 2);
+      sql(lab, first).execute("select pg_drop_replication_slot('dropped')");
+      awaitSlotCount(lab, standbys, 1);
+      await(
+          lab,
+          "the cause is reported",
+          () -> dryRun(lab).reason().contains("cdc (its consumer has not reached"));
+
+      Operation refused = run(lab, Kind.SWITCHOVER);
+      assertThat(refused.state()).isEqualTo(State.REFUSED);
+      assertThat(refused.rule()).isEqualTo(LogicalSlotRules.LOSS);
+
+      assertThat(run(lab, Kind.SWITCHOVER, LogicalSlotRules.LOSS).state())
+          .isEqualTo(State.COMPLETED);
+      awaitSlotCount(lab, standbys, 0);
+      assertThat(slots(lab, first, "true"))
+          .as("the consumer can still read the former primary")
+          .containsExactly("cdc");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void rollbackKeepsTheOriginalAndDropsTheActivatedSlot() throws Exception {
+    try (FaultLab lab =
+            plan(CDC)
+                .hooks(Map.of("FAILOVER_BEFORE_PROMOTION_COMMAND", "/bin/false"))
+                .start(directory);
+        SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
+      awaitReady(lab);
+      assertThat(run(lab, Kind.SWITCHOVER).state()).isEqualTo(State.ABANDONED);
+
+      await(
+          lab,
+          "the slot is dropped",
+          () ->
+              lab.told("node.slot_dropped").stream()
+                  .anyMatch(it -> it.reason().contains("was not completed")));
+      awaitSlotCount(lab, lab.standbys(), 1);
+      consumer.assertComplete();
+    }
+  }
+
+  private static FaultLab.Plan plan(String... slots) throws IOException {
+    String roles = Files.readString(Path.of("../../regions/src/main/sql/roles.sql"));
+    return FaultLab.plan()
+        .observers("one")
+        .parameters(Map.of("wal_level", "logical"))
+        .policy(
+            Policies.with(Policies.quick(), "drills_allowed", true, "preserve_logical_slots", true))
+        .setUp(cluster -> {
+          LabNode primary = cluster.nodes().getFirst();
+          SqlClient.on(primary)
+              .execute(roles, "grant failover_act to failover", "alter role failover nosuperuser");
+          SqlClient.on(primary.server(), "app").execute(slots);
+        });
+  }
+
+  private static void switchOver(FaultLab lab, Kind kind) {
+    LabNode former = lab.primary();
+    awaitReady(lab);
+    Operation operation = run(lab, kind);
+    assertThat(operation.state()).as(operation.outcome()).isEqualTo(State.COMPLETED);
+    // A consumer that is still connected here would move past the new primary's next commits.
+    lab.execute(former, "select pg_switch_wal()");
+    await(
+        lab, "the former primary's slots are dropped", () -> slots(lab, former, "true").isEmpty());
+  }
+
+  private static void rejoinAndAwaitSwitchback(FaultLab lab, LabNode former) {
+    lab.cluster.rejoin(former.name(), lab.primary().name());
+    await(
+        lab,
+        "the switch back ends",
+        () -> {
+          dryRun(lab); // Refreshes the readiness checks sooner than their schedule.
+          return operations(lab).page(null, 10).stream().filter(it -> it.endedAt() != null).count()
+              == 2;
+        });
+    lab.assertPrimary(former);
+  }
+
+  private static void awaitReady(FaultLab lab) {
+    await(
+        lab,
+        "the target has the slots",
+        () -> dryRun(lab).outcome() == DecisionOutcome.SWITCH_OVER);
+  }
+
+  private static Decision dryRun(FaultLab lab) {
+    return operations(lab)
+        .dryRun(
+            new OperationService.Request(
+                FaultLab.CLUSTER, Kind.SWITCHOVER, null, List.of(), "test"),
+            ADMIN);
+  }
+
+  private static Operation run(FaultLab lab, Kind kind, String... overrides) {
+    UUID id =
+        operations(lab)
+            .submit(
+                new OperationService.Request(
+                    FaultLab.CLUSTER, kind, null, List.of(overrides), "test"),
+                ADMIN,
+                null);
+    await(
+        lab,
+        "the operation ends",
+        () -> operations(lab).operation(id).orElseThrow().endedAt() != null);
+    return operations(lab).operation(id).orElseThrow();
+  }
+
+  private static OperationService operations(FaultLab lab) {
+    return lab.seats().getFirst().observer().ordering();
+  }
+
+  private static void awaitSlotCount(FaultLab lab, List<LabNode> nodes, int count) {
+    for (LabNode node : nodes) {
+      await(
+          lab,
+          node.name() + " has " + count + " slots",
+          () -> slots(lab, node, "confirmed_flush_lsn is not null").size() == count);
+    }
+  }
+
+  private static void await(FaultLab lab, String what, BooleanSupplier condition) {
+    lab.await(
+        what,
+        () -> {
+          lab.pauseShortly(Duration.ofMillis(250));
+          return condition.getAsBoolean();
+        });
+  }
+
+  private static List<String> slots(FaultLab lab, LabNode node, String condition) {
+    return sql(lab, node)
+        .texts(
+            "select slot_name from pg_replication_slots where slot_type = 'logical' and "
+                + condition);
+  }
+
+  /** A superuser session would block the switchover. */
+  private static SqlClient sql(FaultLab lab, LabNode node) {
+    return new SqlClient(() ->
+        DriverManager.getConnection(
+            node.server().jdbcUrl("postgres"), "failover", lab.cluster.observer().password()));
+  }
+
+  private static void unpack(String archive, Path home) throws IOException, InterruptedException {
+    Process tar =
+        new ProcessBuilder("tar", "-x", "-C", home.toString()).redirectErrorStream(true).start();
+    try (ZipFile jar = new ZipFile(archive);
+        XZInputStream binaries =
+            new XZInputStream(jar.getInputStream(jar.getEntry("postgres-linux-x86_64.txz")));
+        OutputStream into = tar.getOutputStream()) {
+      binaries.transferTo(into);
+    }
+    assertThat(tar.waitFor()).isZero();
+    Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  /** One pg_recvlogical process, which finds the new primary by itself. */
+  private static final class SlotConsumer implements AutoCloseable {
+    private static final Pattern ROW =
+        Pattern.compile("public.ticks: INSERT: id\\[bigint]:(\\d+) ");
+
+    private final FaultLab lab;
+    private final Path output;
+    private final Process process;
+
+    SlotConsumer(FaultLab lab, String slot) throws IOException {
+      this.lab = lab;
+      this.output = Files.createFile(lab.directory.resolve(slot + ".changes"));
+      LabCluster cluster = lab.cluster;
+      String uri =
+          cluster.nodes().stream()
+              .map(node -> node.address().toString())
+              .collect(
+                  Collectors.joining(
+                      ",",
+                      "postgresql://failover@",
+                      "/app?target_session_attrs=read-write&sslmode=disable"));
+      ProcessBuilder command =
+          new ProcessBuilder(
+              "pg_recvlogical",
+              "--dbname=" + uri,
+              "--slot=" + slot,
+              "--start",
+              "--file=" + output,
+              "--fsync-interval=1",
+              "--status-interval=1");
+      command.environment().put("PGPASSWORD", cluster.observer().password());
+      this.process = command.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    }
+
+    void assertComplete() {
+      lab.awaitWrite();
+      List<Long> written = lab.writer.acknowledged().stream().map(AcknowledgedCommit::id).toList();
+      await(
+          lab,
+          "the consumer catches up",
+          () -> received().stream().anyMatch(id -> id > written.getLast()));
+      assertThat(received()).containsAll(written);
+    }
+
+    private Set<Long> received() {
+      try {
+        return ROW.matcher(Files.readString(output))
+            .results()
+            .map(row -> Long.valueOf(row.group(1)))
+            .collect(Collectors.toSet());
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    }
+
+    @Override
+    public void close() {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+}
