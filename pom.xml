@@ -22,6 +22,7 @@
     <module>modules/failover</module>
     <module>modules/history</module>
     <module>modules/alerting</module>
+    <module>modules/client</module>
     <module>db-migrations</module>
     <!-- Its tests take longest, so it starts first and the others run in parallel. -->
     <module>webapp</module>
@@ -59,6 +60,7 @@
     <flyway.version>13.12.0</flyway.version>
     <jackson.version>2.22.1</jackson.version>
     <commons-io.version>2.20.0</commons-io.version>
+    <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.0</jspecify.version>
     <embedded.postgres.version>18.6.0</embedded.postgres.version>
     <earlier.postgres.version>17.11.0</earlier.postgres.version>
@@ -168,6 +170,11 @@
       <dependency>
         <groupId>org.failoverdashboard</groupId>
         <artifactId>alerting</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.failoverdashboard</groupId>
+        <artifactId>client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -335,6 +342,11 @@
         <artifactId>primefaces</artifactId>
         <version>${primefaces.version}</version>
         <classifier>jakarta</classifier>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.flywaydb</groupId>

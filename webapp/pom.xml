@@ -124,6 +124,11 @@
     </dependency>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
+      <artifactId>client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.failoverdashboard</groupId>
       <artifactId>fixtures</artifactId>
       <scope>test</scope>
     </dependency>

@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
+      <artifactId>client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.failoverdashboard</groupId>
       <artifactId>lab</artifactId>
     </dependency>
     <dependency>

@@ -66,9 +66,6 @@ make_tree() {
   mkdir -p "$1/lib/launcher" "$1/conf"
   cp -R "$launcher/src/main/release/." "$1"
   settings_file >"$1/conf/failover.conf.example"
-  # Omit the commands that need a checkout.
-  awk '/^[^ ]/ { keep = !($1 == "./failover" && $2 ~ /^(package|test|bench)$/) } keep || /^$/' "$SCRIPTS/help.txt" |
-    sed 's|\./failover|bin/failover|g; s|~/.failover-dashboard|data|' >"$1/lib/help.txt"
   make_java "$1/lib/jre"
   make_liberty "$1/lib/wlp"
   cp -R "$REPO/webapp/target/usr" "$1/lib/usr"

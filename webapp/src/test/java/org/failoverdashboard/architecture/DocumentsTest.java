@@ -16,16 +16,13 @@ import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, commands, settings and inventory examples in the documentation. */
+/** Checks the links, settings and inventory examples in the documentation. */
 class DocumentsTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
   private static final Pattern LINK =
       Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
-  private static final Pattern COMMAND =
-      Pattern.compile("(?:\\./|bin/|sudo -u \\S+ )failover ([a-z-]+)([^\n`#]*)");
-  private static final Pattern OPTION = Pattern.compile("--[a-z-]+");
 
   /** In the environment, or in Liberty's server.xml. */
   private static final Pattern GIVEN =
@@ -70,31 +67,6 @@ class DocumentsTest {
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^\\p{L}\\p{N}_\\- ]", "")
         .replace(' ', '-');
-  }
-
-  @Test
-  void everyCommandAndOptionIsInTheHelp() throws IOException {
-    String help = Files.readString(ROOT.resolve("modules/launcher/src/main/bash/help.txt"));
-    List<String> unknown = new ArrayList<>();
-    int commands = 0;
-    for (Path page : pages()) {
-      for (MatchResult command : COMMAND.matcher(Files.readString(page)).results().toList()) {
-        commands++;
-        boolean known =
-            help.contains("./failover " + command.group(1))
-                && OPTION
-                    .matcher(command.group(2))
-                    .results()
-                    .map(MatchResult::group)
-                    .allMatch(help::contains);
-        if (!known) {
-          unknown.add(page + ": " + command.group());
-        }
-      }
-    }
-
-    assertThat(unknown).isEmpty();
-    assertThat(commands).isGreaterThan(20);
   }
 
   @Test

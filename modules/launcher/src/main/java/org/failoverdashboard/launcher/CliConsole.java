@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.common.time.Time;
 
 /** Prints messages and progress to the terminal. */
@@ -25,7 +26,7 @@ public final class CliConsole {
   }
 
   public void print(String line) {
-    out.println(CliErrorFormatter.withCommandName(line));
+    out.println(Terminal.escape(CliErrorFormatter.withCommandName(line)));
   }
 
   /** Runs a task while showing its description and the elapsed time. */

@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.stream.Stream;
+import org.failoverdashboard.client.Cli;
 import org.jspecify.annotations.Nullable;
 
 /** Formats an exception as a command-line error message, with a remedy if one is known. */
@@ -22,7 +23,7 @@ final class CliErrorFormatter {
 
   /** Replaces {@code ./failover} with the command name that the user actually ran. */
   static String withCommandName(String text) {
-    return text.replace("./failover", System.getProperty("failover.command", "./failover"));
+    return text.replace("./failover", Cli.name());
   }
 
   /** Avoids the class name that a wrapper exception uses as its default message. */

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.LibertyServer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a command: installation directory, settings, clock and console.
@@ -22,19 +23,20 @@ public record CommandContext(
     Path repository, Map<String, String> variables, Time time, CliConsole console) {
 
   public static CommandContext ofProcess() {
-    return ofProcess(List.of(), false);
+    return ofProcess(null, false);
   }
 
   /**
-   * @param arguments may name the data directory, which holds the settings saved in Admin Center
-   * @param anybodys whether the command may skip settings files that this user cannot read
+   * @param data overrides the data directory, which holds the settings saved in Admin Center
+   * @param unprivileged whether the command may skip settings files that this user cannot read
    */
-  static CommandContext ofProcess(List<String> arguments, boolean anybodys) {
+  static CommandContext ofProcess(@Nullable Path data, boolean unprivileged) {
+    List<String> arguments = data == null ? List.of() : List.of("--data", data.toString());
     Time time = new SystemTime();
     Path repository =
         Path.of(System.getProperty("failover.repository", ".")).toAbsolutePath().normalize();
     Map<String, String> variables =
-        SettingsLoader.of(repository, System.getenv(), arguments, anybodys);
+        SettingsLoader.of(repository, System.getenv(), arguments, unprivileged);
     return new CommandContext(repository, variables, time, new CliConsole(System.out, time));
   }
 

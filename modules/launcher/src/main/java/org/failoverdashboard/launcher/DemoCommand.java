@@ -13,22 +13,24 @@ import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.network.RegionLatency;
+import picocli.CommandLine.Command;
 
 /** Implements {@code ./failover demo}, which starts and monitors two clusters in six regions. */
-final class DemoCommand {
+@Command(
+    name = "demo",
+    description = "Start and monitor two clusters in six regions. Ctrl-C stops everything.",
+    subcommands = DemoStatusCommand.class)
+final class DemoCommand implements LauncherCommand {
   private static final Duration WRITE_EVERY = Duration.ofMillis(100);
   private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(2);
 
-  private DemoCommand() {}
+  @Override
+  public boolean isUnprivileged() {
+    return true;
+  }
 
-  static void run(List<String> arguments, CommandContext commandContext) {
-    if (arguments.equals(List.of("status"))) {
-      DemoStatusCommand.run(commandContext);
-      return;
-    }
-    if (!CliArguments.parse(arguments, Set.of()).words().isEmpty()) {
-      throw new LauncherException("Usage: ./failover demo [status]");
-    }
+  @Override
+  public void run(CommandContext commandContext) {
     Path directory = directory(commandContext);
     StateDirectory.lockAndClear(directory, "The demo");
     LabDashboard demo =
@@ -95,6 +97,7 @@ final class DemoCommand {
         Then kill the primary of orders and watch the failover:  kill -9 %s
         (its process id changes with every failover: ./failover demo status shows it)
 
+        Command line:  ./failover list --data %s
         Prometheus metrics:  curl -k -u metrics:%s %s/metrics
 
         Ctrl-C stops the demo and everything it started.
@@ -103,6 +106,7 @@ final class DemoCommand {
                 page,
                 demo.program().adminPassword(),
                 DemoStatusCommand.primaryPid(demo.lab().status()),
+                directory(commandContext),
                 demo.program().metricsPassword(),
                 commandContext.https()));
   }

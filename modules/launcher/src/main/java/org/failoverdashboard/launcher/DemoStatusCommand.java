@@ -5,14 +5,20 @@ import org.failoverdashboard.lab.LabStatus;
 import org.failoverdashboard.lab.LabStatus.ClusterStatus;
 import org.failoverdashboard.lab.LabStatus.NodeStatus;
 import org.failoverdashboard.lab.control.LabClient;
+import picocli.CommandLine.Command;
 
 /** Implements {@code ./failover demo status}, which lists the nodes, roles and process ids. */
-final class DemoStatusCommand {
+@Command(name = "status", description = "List the demo's nodes, roles and process ids.")
+final class DemoStatusCommand implements LauncherCommand {
   private static final String ROW = "%-9s %-24s %-15s %-8s %8s  %s%n";
 
-  private DemoStatusCommand() {}
+  @Override
+  public boolean isUnprivileged() {
+    return true;
+  }
 
-  static void run(CommandContext commandContext) {
+  @Override
+  public void run(CommandContext commandContext) {
     LabStatus status = LabClient.in(DemoCommand.directory(commandContext)).status();
     commandContext.console().print(table(status));
   }

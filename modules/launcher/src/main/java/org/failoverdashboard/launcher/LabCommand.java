@@ -1,29 +1,78 @@
 package org.failoverdashboard.launcher;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.failoverdashboard.lab.control.LabClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Implements {@code ./failover lab}, which injects and clears faults in the running demo. */
-final class LabCommand {
-  private static final Set<String> OPTIONS =
-      Set.of("primary", "kind", "proxy", "peer", "ms", "bytes_per_second");
+@Command(name = "lab", description = "Inject or clear a fault in the running demo.")
+final class LabCommand implements LauncherCommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "ACTION",
+      description = "kill, stop, start, pause, resume, rejoin, fault or heal.")
+  String action = "";
 
-  private LabCommand() {}
+  @Parameters(index = "1", paramLabel = "CLUSTER", description = "The cluster's name.")
+  String cluster = "";
 
-  static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, OPTIONS);
-    if (parsed.words().size() != 3) {
-      throw new LauncherException(
-          "Usage: ./failover lab COMMAND CLUSTER NODE. The commands are kill, stop,"
-              + " start, pause, resume, rejoin, fault and heal.");
-    }
-    Map<String, String> parameters = new HashMap<>(parsed.options());
-    parameters.put("cluster", parsed.words().get(1));
-    parameters.put("node", parsed.words().get(2));
+  @Parameters(index = "2", paramLabel = "NODE", description = "The node's name.")
+  String node = "";
+
+  @Option(names = "--primary", paramLabel = "NODE", description = "For rejoin: the node to follow.")
+  String primary = "";
+
+  @Option(names = "--kind", paramLabel = "KIND", description = "The network fault, such as silent.")
+  String kind = "";
+
+  @Option(
+      names = "--proxy",
+      paramLabel = "NAME",
+      description = "Affect only this proxy of the node.")
+  String proxy = "";
+
+  @Option(
+      names = "--peer",
+      paramLabel = "NAME",
+      description = "Affect only connections from this peer.")
+  String peer = "";
+
+  @Option(names = "--ms", paramLabel = "N", description = "The delay to add.")
+  String millis = "";
+
+  @Option(names = "--bytes_per_second", paramLabel = "N", description = "The bandwidth limit.")
+  String bytesPerSecond = "";
+
+  @Override
+  public boolean isUnprivileged() {
+    return true;
+  }
+
+  @Override
+  public void run(CommandContext commandContext) {
+    Map<String, String> parameters =
+        new HashMap<>(
+            Map.of(
+                "cluster",
+                cluster,
+                "node",
+                node,
+                "primary",
+                primary,
+                "kind",
+                kind,
+                "proxy",
+                proxy,
+                "peer",
+                peer,
+                "ms",
+                millis,
+                "bytes_per_second",
+                bytesPerSecond));
+    parameters.values().removeIf(String::isEmpty);
     LabClient lab = LabClient.in(DemoCommand.directory(commandContext));
-    commandContext.console().print(lab.command(parsed.words().getFirst(), parameters));
+    commandContext.console().print(lab.command(action, parameters));
   }
 }

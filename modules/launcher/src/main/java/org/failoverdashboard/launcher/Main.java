@@ -1,69 +1,106 @@
 package org.failoverdashboard.launcher;
 
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
+import org.failoverdashboard.client.Cli;
+import org.failoverdashboard.client.ClientCommand;
+import org.failoverdashboard.client.ClientEnvironment;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.Terminal;
+import org.failoverdashboard.client.commands.ClientCommands;
 import org.failoverdashboard.embedded.EmbeddedServerException;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.launcher.add.AddCommand;
 import org.failoverdashboard.launcher.backup.BackupCommand;
 import org.failoverdashboard.launcher.backup.RestoreCommand;
-import org.failoverdashboard.launcher.kubernetes.KubernetesServiceController;
+import org.failoverdashboard.launcher.kubernetes.ServicesCommand;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs one command of {@code ./failover}. */
 public final class Main {
+  static final List<Class<?>> COMMANDS =
+      Stream.concat(
+              ClientCommands.ALL.stream(),
+              Stream.<Class<?>>of(
+                  AddCommand.class,
+                  StartCommand.class,
+                  ServeCommand.class,
+                  ServicesCommand.class,
+                  BackupCommand.class,
+                  RestoreCommand.class,
+                  VerifyHistoryCommand.class,
+                  RotateKeyCommand.class,
+                  DemoCommand.class,
+                  LabCommand.class))
+          .toList();
+
   /** Limits Flyway's output. The reference keeps the logger from being garbage collected. */
   private static final Logger FLYWAY_LOG = Logger.getLogger("org.flywaydb");
-
-  /** Commands that work without read access to the installation's settings files. */
-  private static final Set<String> UNPRIVILEGED_COMMANDS = Set.of("add", "demo", "lab", "status");
 
   private Main() {}
 
   public static void main(String[] arguments) {
-    runAndExit(Main::run, arguments);
+    Terminal terminal = Terminal.ofProcess();
+    exitAfter(() ->
+        Cli.run(COMMANDS, List.of(arguments), terminal, command -> execute(command, terminal)));
   }
 
-  /** Runs a command and exits the JVM. A failure prints a message and exits with status 1. */
+  /** Runs a tool that parses its own arguments, and exits the JVM. */
   public static void runAndExit(
-      BiConsumer<List<String>, CommandContext> command, String... arguments) {
-    FLYWAY_LOG.setLevel(Level.WARNING);
-    boolean anybodys = arguments.length > 0 && UNPRIVILEGED_COMMANDS.contains(arguments[0]);
-    try {
-      List<String> given = List.of(arguments);
-      command.accept(given, CommandContext.ofProcess(given, anybodys));
-    } catch (LauncherException | EmbeddedServerException | LabException | UncheckedIOException e) {
-      System.err.println(CliErrorFormatter.of(e));
-      System.exit(1);
-    }
-    System.exit(0);
+      BiConsumer<List<String>, CommandContext> tool, String... arguments) {
+    exitAfter(() -> {
+      tool.accept(List.of(arguments), CommandContext.ofProcess());
+      return ExitStatus.OK.code();
+    });
   }
 
-  private static void run(List<String> arguments, CommandContext commandContext) {
-    if (arguments.isEmpty()) {
-      throw new LauncherException("No command given. Run ./failover help to list the commands.");
+  private static void exitAfter(IntSupplier command) {
+    FLYWAY_LOG.setLevel(Level.WARNING);
+    try {
+      System.exit(command.getAsInt());
+    } catch (LauncherException | EmbeddedServerException | LabException | UncheckedIOException e) {
+      System.err.println(Terminal.escape(CliErrorFormatter.of(e)));
+      System.exit(ExitStatus.FAILED.code());
     }
-    List<String> rest = arguments.subList(1, arguments.size());
-    switch (arguments.getFirst()) {
-      case "demo" -> DemoCommand.run(rest, commandContext);
-      case "lab" -> LabCommand.run(rest, commandContext);
-      case "start" -> StartCommand.run(rest, commandContext);
-      case "serve" -> ServeCommand.run(rest, commandContext);
-      case "add" -> AddCommand.run(rest, commandContext);
-      case "status" -> StatusCommand.run(commandContext);
-      case "backup" -> BackupCommand.run(rest, commandContext);
-      case "restore" -> RestoreCommand.run(rest, commandContext);
-      case "rotate-key" -> RotateKeyCommand.run(rest, commandContext);
-      case "services" -> KubernetesServiceController.run(rest, commandContext);
-      case "verify-history" -> VerifyHistoryCommand.run(rest, commandContext);
-      default ->
-          throw new LauncherException(
-              "Unknown command '"
-                  + arguments.getFirst()
-                  + "'. Run ./failover help to list the commands.");
+  }
+
+  private static int execute(CommandSpec command, Terminal terminal) {
+    Path data = command.commandLine().getParseResult().matchedOptionValue("--data", null);
+    if (command.userObject() instanceof LauncherCommand local) {
+      local.run(CommandContext.ofProcess(data, local.isUnprivileged()));
+      return ExitStatus.OK.code();
     }
+    CommandContext context = CommandContext.ofProcess(data, true);
+    return ((ClientCommand) command.userObject())
+        .execute(
+            new ClientEnvironment(
+                context.variables(),
+                context.http(),
+                () -> adminPassword(context, data == null),
+                terminal,
+                context.time()));
+  }
+
+  /** Finds the password of the local instance, or else of the demo. */
+  private static Optional<String> adminPassword(CommandContext context, boolean includeDemo) {
+    return Optional.ofNullable(context.variables().get("FAILOVER_ADMIN_PASSWORD"))
+        .filter(password -> !password.isBlank())
+        .or(() -> adminPasswordIn(new DataOption().resolve(context)))
+        .or(() -> includeDemo ? adminPasswordIn(DemoCommand.directory(context)) : Optional.empty());
+  }
+
+  private static Optional<String> adminPasswordIn(Path directory) {
+    return Optional.of(directory)
+        .filter(InstallationSecrets::existIn)
+        .map(InstallationSecrets::in)
+        .map(InstallationSecrets::adminPassword);
   }
 }

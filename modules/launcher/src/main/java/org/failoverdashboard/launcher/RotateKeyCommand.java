@@ -2,50 +2,59 @@ package org.failoverdashboard.launcher;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
+import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover rotate-key}, which re-encrypts all stored secrets with a new key.
  * The keys come from the environment or from the data directory. The command is safe to interrupt
  * and run again.
  */
-final class RotateKeyCommand {
+@Command(
+    name = "rotate-key",
+    description = {
+      "Re-encrypt all stored secrets with a new key.",
+      "See docs/reference/security.md."
+    })
+final class RotateKeyCommand implements LauncherCommand {
   private static final String KEY = "FAILOVER_SECRET_KEY";
   private static final String PREVIOUS = "FAILOVER_SECRET_KEY_PREVIOUS";
-  static final String LEAVE_UNREADABLE = "leave-unreadable";
 
-  private RotateKeyCommand() {}
+  @Option(
+      names = "--leave-unreadable",
+      paramLabel = "on|off",
+      description = "Skip secrets that neither key decrypts.")
+  OnOff leaveUnreadable = OnOff.OFF;
 
-  static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("data", LEAVE_UNREADABLE));
-    if (!parsed.words().isEmpty()) {
-      throw new LauncherException(
-          "Usage: ./failover rotate-key [--data DIR] [--leave-unreadable on]");
-    }
+  @Mixin DataOption dataOption = new DataOption();
+
+  @Override
+  public void run(CommandContext commandContext) {
     Map<String, String> variables = commandContext.variables();
     if (variables.containsKey(KEY) || variables.containsKey(PREVIOUS)) {
-      ofEnvironment(parsed, commandContext);
+      ofEnvironment(commandContext);
     } else {
-      ofDirectory(parsed, commandContext);
+      ofDirectory(commandContext);
     }
   }
 
-  private static void ofEnvironment(CliArguments parsed, CommandContext commandContext) {
+  private void ofEnvironment(CommandContext commandContext) {
     String key = given(commandContext, KEY);
     String previous = given(commandContext, PREVIOUS);
     if (key.equals(previous)) {
       throw new LauncherException(KEY + " and " + PREVIOUS + " are the same key.");
     }
-    reencrypt(parsed, commandContext, key, previous);
+    reencrypt(commandContext, key, previous);
     commandContext
         .console()
         .print(
@@ -55,8 +64,8 @@ final class RotateKeyCommand {
                 + ". Keep the old key for as long as you keep earlier backups, which need it.");
   }
 
-  private static void ofDirectory(CliArguments parsed, CommandContext commandContext) {
-    Path data = StartCommand.dataDirectory(parsed, commandContext);
+  private void ofDirectory(CommandContext commandContext) {
+    Path data = dataOption.resolve(commandContext);
     if (!InstallationSecrets.existIn(data)) {
       throw new LauncherException(
           "There is no secrets.properties in "
@@ -69,7 +78,7 @@ final class RotateKeyCommand {
     }
     StateDirectory.lock(data, "Failover Dashboard");
     InstallationSecrets secrets = InstallationSecrets.withNewKey(data);
-    reencrypt(parsed, commandContext, secrets.secretKey(), String.valueOf(secrets.previousKey()));
+    reencrypt(commandContext, secrets.secretKey(), String.valueOf(secrets.previousKey()));
     InstallationSecrets.keyReplaced(data, commandContext.time().now());
     commandContext
         .console()
@@ -89,13 +98,12 @@ final class RotateKeyCommand {
     return key;
   }
 
-  private static void reencrypt(
-      CliArguments parsed, CommandContext commandContext, String key, String previous) {
-    Path data = StartCommand.dataDirectory(parsed, commandContext);
+  private void reencrypt(CommandContext commandContext, String key, String previous) {
+    Path data = dataOption.resolve(commandContext);
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(
             StartCommand.settings(data, commandContext), commandContext.time())) {
-      boolean leaving = parsed.isOn(LEAVE_UNREADABLE, false);
+      boolean leaving = leaveUnreadable == OnOff.ON;
       printResult(
           SecretTools.reencrypt(control.dataSource(), key, previous, leaving),
           commandContext.console());

@@ -3,19 +3,22 @@ package org.failoverdashboard.launcher;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.Platform;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /**
  * Implements {@code ./failover serve}, which replaces this process with the dashboard server, for
  * containers and services. The control database and Redis are external and may be unavailable at
  * startup.
  */
-final class ServeCommand {
+@Command(
+    name = "serve",
+    description = "Run with an external control database and Redis, as in a container.")
+final class ServeCommand implements LauncherCommand {
   /** Required because the defaults of {@code start} cannot be shared between instances. */
   private static final Map<String, String> NEEDED = new LinkedHashMap<>();
 
@@ -27,13 +30,10 @@ final class ServeCommand {
         "the key that all instances share. Generate one with: openssl rand -base64 32");
   }
 
-  private ServeCommand() {}
+  @Mixin DataOption dataOption = new DataOption();
 
-  static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("data"));
-    if (!parsed.words().isEmpty()) {
-      throw new LauncherException("Usage: ./failover serve [--data DIR]");
-    }
+  @Override
+  public void run(CommandContext commandContext) {
     commandContext.check();
     Map<String, String> given = commandContext.serverVariables();
     NEEDED.forEach((name, what) -> {
@@ -41,7 +41,7 @@ final class ServeCommand {
         throw new LauncherException("Set " + name + " to " + what + ".");
       }
     });
-    Path data = StartCommand.dataDirectory(parsed, commandContext);
+    Path data = dataOption.resolve(commandContext);
     StateDirectory.lock(
         data,
         "Failover Dashboard",

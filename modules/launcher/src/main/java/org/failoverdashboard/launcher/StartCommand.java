@@ -6,12 +6,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.embedded.BinaryCache;
@@ -28,25 +27,37 @@ import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Implements {@code ./failover start}, which runs the dashboard with its embedded dependencies. */
-public final class StartCommand {
+@Command(
+    name = "start",
+    description = {
+      "Run Failover Dashboard for your own clusters.",
+      "It includes a control database and Redis, unless you set FAILOVER_DB_HOST or FAILOVER_REDIS_URL.",
+      "The ports are FAILOVER_HTTP_PORT (9080) and FAILOVER_HTTPS_PORT (9443)."
+    })
+public final class StartCommand implements LauncherCommand {
   private static final String HOST = "FAILOVER_DB_HOST";
   private static final String KEY = "FAILOVER_SECRET_KEY";
 
   /** Set when systemd logs the output (systemd.exec(5)), so passwords must not be printed. */
   private static final String JOURNAL = "JOURNAL_STREAM";
 
-  private StartCommand() {}
+  @Option(
+      names = "--leave-unreadable",
+      paramLabel = "on|off",
+      description = "Start even if the key of the stored passwords is lost.")
+  OnOff leaveUnreadable = OnOff.OFF;
 
-  static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed =
-        CliArguments.parse(arguments, Set.of("data", RotateKeyCommand.LEAVE_UNREADABLE));
-    if (!parsed.words().isEmpty()) {
-      throw new LauncherException("Usage: ./failover start [--data DIR] [--leave-unreadable on]");
-    }
+  @Mixin DataOption dataOption = new DataOption();
+
+  @Override
+  public void run(CommandContext commandContext) {
     commandContext.check();
-    Path data = dataDirectory(parsed, commandContext);
+    Path data = dataOption.resolve(commandContext);
     DashboardServerSettings settings = settings(data, commandContext);
     StateDirectory.lock(
         data, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
@@ -54,8 +65,7 @@ public final class StartCommand {
     ControlDatabaseUpgrade.run(settings, commandContext, BinaryCache.of(ProcessUser.detect()));
     DashboardServer dashboardServer = DashboardServer.start(settings, commandContext.time());
     ShutdownHook.register("stop-program", dashboardServer::close);
-    checkControlDatabase(
-        settings, commandContext, parsed.isOn(RotateKeyCommand.LEAVE_UNREADABLE, false));
+    checkControlDatabase(settings, commandContext, leaveUnreadable == OnOff.ON);
     CliConsole console = commandContext.console();
     boolean ready =
         console.stepWithResult("Starting Failover Dashboard", dashboardServer::awaitUsable);
@@ -90,7 +100,7 @@ public final class StartCommand {
                 commandContext.https(),
                 logged ? "as set in FAILOVER_METRICS_PASSWORD" : dashboardServer.metricsPassword(),
                 real(data),
-                parsed.options().containsKey("data") ? " --data " + real(data) : ""));
+                dataOption.directory != null ? " --data " + real(data) : ""));
     EmbeddedServerException ended = dashboardServer.liberty().awaitEnd();
     if (!ShutdownHook.hasBegun()) {
       throw ended;
@@ -160,8 +170,8 @@ public final class StartCommand {
     }
     if (any) {
       throw new LauncherException(
-          "None of the passwords in the control database can be decrypted with this %s. Nothing was changed. Use the key of the other instances, or the previous key. If the key is lost, start with --%s on and enter the passwords again."
-              .formatted(KEY, RotateKeyCommand.LEAVE_UNREADABLE));
+          "None of the passwords in the control database can be decrypted with this %s. Nothing was changed. Use the key of the other instances, or the previous key. If the key is lost, start with --leave-unreadable on and enter the passwords again."
+              .formatted(KEY));
     }
   }
 
@@ -171,15 +181,6 @@ public final class StartCommand {
     } catch (MissingSecretException another) {
       return false;
     }
-  }
-
-  public static Path dataDirectory(CliArguments arguments, CommandContext commandContext) {
-    String home = commandContext.variables().getOrDefault("HOME", System.getProperty("user.home"));
-    String otherwise =
-        commandContext
-            .variables()
-            .getOrDefault("FAILOVER_DATA", Path.of(home, ".failover-dashboard").toString());
-    return Path.of(arguments.option("data", otherwise)).toAbsolutePath().normalize();
   }
 
   /** Returns the server settings for a data directory. */

@@ -3,9 +3,7 @@ package org.failoverdashboard.launcher;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainCheckpoint;
@@ -15,25 +13,31 @@ import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover verify-history}, which verifies the event hash chains and compares
  * the inventory with its events.
  */
-final class VerifyHistoryCommand {
+@Command(name = "verify-history", description = "Check the event history for tampering.")
+final class VerifyHistoryCommand implements LauncherCommand {
   private static final int RETRIES = 5;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  private VerifyHistoryCommand() {}
+  @Option(
+      names = "--ends",
+      paramLabel = "ENDS",
+      description = "The checkpoint that an earlier run printed.")
+  @Nullable String checkpoint;
 
-  static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("data", "ends"));
-    if (!parsed.words().isEmpty()) {
-      throw new LauncherException("Usage: ./failover verify-history [--data DIR] [--ends ENDS]");
-    }
-    HashChainCheckpoint known =
-        parsed.options().containsKey("ends") ? ends(parsed.option("ends", "")) : null;
-    Path data = StartCommand.dataDirectory(parsed, commandContext);
+  @Mixin DataOption dataOption = new DataOption();
+
+  @Override
+  public void run(CommandContext commandContext) {
+    HashChainCheckpoint known = checkpoint == null ? null : ends(checkpoint);
+    Path data = dataOption.resolve(commandContext);
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(
             StartCommand.settings(data, commandContext), commandContext.time())) {

@@ -396,7 +396,8 @@ class RotateKeyCommandIT {
 
   private static void command(Map<String, String> variables, String... arguments) {
     CommandContext here = TestEnvironment.here();
-    RotateKeyCommand.run(
+    TestEnvironment.run(
+        RotateKeyCommand.class,
         List.of(arguments),
         new CommandContext(here.repository(), variables, here.time(), here.console()));
   }

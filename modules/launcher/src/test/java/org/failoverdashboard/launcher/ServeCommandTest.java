@@ -22,7 +22,8 @@ final class ServeCommandTest {
   }
 
   private static void refuses(Map<String, String> given, String sentence) {
-    assertThatThrownBy(() -> ServeCommand.run(List.of(), TestEnvironment.with(given)))
+    assertThatThrownBy(
+            () -> TestEnvironment.run(ServeCommand.class, List.of(), TestEnvironment.with(given)))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining(sentence);
   }

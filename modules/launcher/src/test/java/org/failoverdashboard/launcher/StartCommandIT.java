@@ -60,7 +60,8 @@ final class StartCommandIT {
         new CommandContext(
             directory.resolve("release"), variables, TIME, new CliConsole(System.out, TIME));
     List<String> arguments = List.of("--data", directory.resolve("data").toString());
-    return assertThatThrownBy(() -> StartCommand.run(arguments, commandContext))
+    return assertThatThrownBy(
+            () -> TestEnvironment.run(StartCommand.class, arguments, commandContext))
         .isInstanceOf(LauncherException.class);
   }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 class StartCommandTest {
   /** Else the program would start with its data elsewhere. A wrong port keeps it from starting. */
@@ -20,9 +21,10 @@ class StartCommandTest {
   void rejectsPositionalDirectory() {
     CommandContext commandContext = TestEnvironment.with(Map.of("FAILOVER_DB_PORT", "x"));
 
-    assertThatThrownBy(() -> StartCommand.run(List.of("/srv/failover"), commandContext))
-        .isInstanceOf(LauncherException.class)
-        .hasMessage("Usage: ./failover start [--data DIR] [--leave-unreadable on]");
+    assertThatThrownBy(
+            () -> TestEnvironment.run(StartCommand.class, List.of("/srv/failover"), commandContext))
+        .isInstanceOf(UnmatchedArgumentException.class)
+        .hasMessageContaining("/srv/failover");
   }
 
   /**
@@ -53,7 +55,8 @@ class StartCommandTest {
   }
 
   private static void start(Path data, int port) {
-    StartCommand.run(
+    TestEnvironment.run(
+        StartCommand.class,
         List.of("--data", data.toString()),
         TestEnvironment.with(
             Map.of(

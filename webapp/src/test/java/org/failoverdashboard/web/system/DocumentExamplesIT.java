@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,13 +33,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the API calls and SQL statements of the documentation against a real instance. */
+/** Runs the commands, API calls and SQL statements of the documentation against a real instance. */
 final class DocumentExamplesIT {
   private static final Path ROOT = Path.of("..");
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```$");
   private static final Pattern SQL = Pattern.compile("(?ms)^ *```sql\n(.*?)^ *```");
-  private static final Pattern CALL = Pattern.compile("(?m)^(?=curl )");
+  private static final Pattern CALL = Pattern.compile("(?m)^(?=curl |\\./failover )");
   private static final Pattern ID = Pattern.compile("\"id\":\"([0-9a-f-]{36})\"");
 
   /** A moment in an example, and what it stands for. */
@@ -46,6 +48,29 @@ final class DocumentExamplesIT {
 
   private static final Pattern RESOURCE =
       Pattern.compile("`(GET|POST|PUT|DELETE) (/api/v1/[^`?]*)(?:\\?([^`]*))?`");
+
+  /** What each command prints for the healthy cluster {@code orders}. */
+  private static final Map<String, String> EXPECTED_OUTPUT =
+      Map.ofEntries(
+          Map.entry("list", "orders +\\w+ +orders-"),
+          Map.entry("show", "orders-\\S+ +\\S+:\\d+ +\\S+ +primary"),
+          Map.entry("readiness", "orders +[a-z ]+\\d+ +\\w"),
+          Map.entry("history", "orders-"),
+          Map.entry("alerts", "No open alerts|SEVERITY"),
+          Map.entry("status", "is UP"),
+          Map.entry(
+              "switchover",
+              "(?s)New primary: orders-.*(Nothing was changed|Status: completed|Scheduled)|Done: cancel"),
+          Map.entry("failover", "Blocked: "),
+          Map.entry("commit-alone", "Blocked: no commits are waiting"),
+          Map.entry("restart", "1\\. .*orders-"),
+          Map.entry("rebuild", "1\\. .*orders-"),
+          Map.entry("pause", "Done: pause"),
+          Map.entry("resume", "Done: resume"),
+          Map.entry("maintenance", "Done: .*maintenance"),
+          Map.entry("evacuate", "Nothing was changed|Status: done"),
+          Map.entry("failback", "Status: done"),
+          Map.entry("inventory", "clusters:|No changes"));
 
   private final RunningSystem system = RunningSystem.get();
   private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
@@ -58,7 +83,7 @@ final class DocumentExamplesIT {
     String incident = system.anIncident();
     Files.writeString(
         directory.resolve(".curlrc"), "silent\nshow-error\nwrite-out = \"\\n%{http_code}\"\n");
-    Files.writeString(directory.resolve("inventory.yaml"), system.outsideTheLab());
+
     for (String channel : List.of("pager", "chat", "lead")) {
       adminRestClient.put(
           "/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(outside()));
@@ -82,22 +107,61 @@ final class DocumentExamplesIT {
           }
           Matcher made = ID.matcher(answer);
           answered = made.find() ? made.group(1) : answered;
-          if (call.contains("/switchover")) {
-            // The examples that follow are for a cluster that is whole.
-            String order = "/operations/" + answered;
-            system.await(
-                "the end of the switchover",
-                () ->
-                    Optional.of(adminRestClient.get(order).text())
-                        .filter(it -> it.contains("COMPLETED")));
-            system.program().awaitHealthy();
-          }
         }
       }
     }
 
     assertThat(refused).isEmpty();
-    assertThat(calls).as("none is left out").isEqualTo(shown).isGreaterThan(25);
+    assertThat(calls).as("none is left out").isEqualTo(shown).isGreaterThan(10);
+  }
+
+  @Test
+  void everyCommandLineExampleWorks() throws Exception {
+    system.anIncidentOfOrders();
+    JsonNode key =
+        adminRestClient
+            .post("/keys", "application/json", "{\"name\": \"manual\", \"grants\": [\"admin\"]}")
+            .json();
+    CliExampleRunner cli =
+        new CliExampleRunner(system.program().program().uri(), key.path("secret").asText());
+    Set<String> commands = new HashSet<>();
+    try {
+      for (Path page : pages()) {
+        for (MatchResult block : BLOCK.matcher(Files.readString(page)).results().toList()) {
+          for (String example :
+              CALL.splitAsStream(block.group(2)).filter(CliExampleRunner::isExample).toList()) {
+            String command = example.split("\\s+", 3)[1];
+            commands.add(command);
+            check(cli, command, example);
+          }
+        }
+      }
+    } finally {
+      adminRestClient.delete("/keys/" + key.at("/key/id").asText(), "1");
+    }
+    assertThat(commands).containsAll(EXPECTED_OUTPUT.keySet());
+  }
+
+  private void check(CliExampleRunner cli, String command, String example) throws IOException {
+    // A node in maintenance keeps its cluster from being healthy.
+    if (!command.equals("maintenance")) {
+      system.program().awaitHealthy();
+    }
+    CliExampleRunner.Result result =
+        cli.run(
+            here(example, "", "")
+                .replace("eu-west-1", standbyRegion())
+                .replace("inventory.yaml", directory.resolve("exported.yaml").toString()));
+    assertThat(result.output()).as(example).containsPattern(EXPECTED_OUTPUT.get(command));
+    assertThat(result.exitCode())
+        .as(example + result.output())
+        .isIn(
+            switch (command) {
+              // These need an outage, so the server must refuse them here.
+              case "failover", "commit-alone" -> List.of(3);
+              case "readiness" -> List.of(0, 3);
+              default -> List.of(0);
+            });
   }
 
   /** Imports run without connecting to their nodes; discovery uses a lab node. */
@@ -173,6 +237,21 @@ final class DocumentExamplesIT {
         .replace("billing", "orders")
         .replace("/incidents/ID", "/incidents/" + incident)
         .replaceAll("(?<=[/=])(ID|FOLLOW_UP)\\b", answered);
+  }
+
+  /**
+   * Evacuating a region without a primary leaves the shared clusters as other tests expect them.
+   */
+  private String standbyRegion() {
+    List<String> taken =
+        Stream.of(system.orders(), system.catalog())
+            .map(cluster -> cluster.primary().orElseThrow().region())
+            .toList();
+    return system.orders().nodes().stream()
+        .map(LabNode::region)
+        .filter(region -> !taken.contains(region))
+        .findFirst()
+        .orElseThrow();
   }
 
   private String outside() {

@@ -40,18 +40,6 @@ final class AddCommandOutput {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Formats a problem details document. */
-  static String refused(JsonNode problem) {
-    String errors =
-        problem
-            .path("errors")
-            .valueStream()
-            .map(wrong -> wrong.path("field").asText() + " " + wrong.path("reason").asText())
-            .map(String::strip)
-            .collect(Collectors.joining("\n"));
-    return errors.isEmpty() ? problem.path("detail").asText(problem.toString()) : errors;
-  }
-
   static String restoredSettings(JsonNode answer) {
     String changes =
         answer

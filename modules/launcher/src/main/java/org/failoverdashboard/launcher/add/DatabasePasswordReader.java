@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the database password from a file, the environment or a prompt. It is never an argument,
@@ -18,8 +18,8 @@ final class DatabasePasswordReader {
 
   private DatabasePasswordReader() {}
 
-  static String of(CliArguments arguments, CommandContext commandContext) {
-    String file = arguments.options().get("password-file");
+  static String of(@Nullable String file, CommandContext commandContext) {
+
     if (file != null) {
       return firstLine(file);
     }

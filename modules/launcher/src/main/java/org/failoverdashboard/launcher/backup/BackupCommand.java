@@ -5,38 +5,49 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.history.api.past.InventoryVerification.Difference;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.DataOption;
+import org.failoverdashboard.launcher.LauncherCommand;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StartCommand;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * Implements {@code ./failover backup}, which writes the control database to a file and verifies it
  * with a test restore.
  */
-public final class BackupCommand {
-  private BackupCommand() {}
+@Command(name = "backup", description = "Back up the control database.")
+public final class BackupCommand implements LauncherCommand {
+  @Parameters(paramLabel = "FILE", description = "The backup file.")
+  Path backup = Path.of("");
 
-  public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("data", "verify"));
-    if (parsed.words().size() != 1) {
-      throw new LauncherException("Usage: ./failover backup FILE [--data DIR] [--verify on|off]");
-    }
-    Path file = Path.of(parsed.words().getFirst()).toAbsolutePath().normalize();
+  @Option(
+      names = "--verify",
+      paramLabel = "on|off",
+      description = "Verify it with a test restore. Default: on.")
+  OnOff verify = OnOff.ON;
+
+  @Mixin DataOption dataOption = new DataOption();
+
+  @Override
+  public void run(CommandContext commandContext) {
+    Path file = backup.toAbsolutePath().normalize();
     Path directory = file.getParent();
     if (Files.isDirectory(file) || directory == null || !Files.isWritable(directory)) {
       throw new LauncherException(
           file + " cannot be written. Specify a file in an existing, writable directory.");
     }
-    Path data = StartCommand.dataDirectory(parsed, commandContext);
+    Path data = dataOption.resolve(commandContext);
     CliConsole console = commandContext.console();
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(
@@ -46,7 +57,7 @@ public final class BackupCommand {
           console.stepWithResult(
               "Writing " + untried, () -> write(control, untried, commandContext));
       InventoryVerification proof =
-          parsed.isOn("verify", true)
+          verify == OnOff.ON
               ? console.stepWithResult(
                   "Restoring it to a scratch database", () -> verify(untried, commandContext))
               : null;

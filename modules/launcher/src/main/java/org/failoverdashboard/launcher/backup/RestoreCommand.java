@@ -4,31 +4,36 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
-import java.util.List;
-import java.util.Set;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.StagedControlDatabase;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.DataOption;
+import org.failoverdashboard.launcher.LauncherCommand;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StartCommand;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** Implements {@code ./failover restore}, which restores a backup and pauses every cluster. */
-public final class RestoreCommand {
-  private RestoreCommand() {}
+@Command(
+    name = "restore",
+    description = "Restore a backup into an empty control database, with every cluster paused.")
+public final class RestoreCommand implements LauncherCommand {
+  @Parameters(paramLabel = "FILE", description = "The backup file.")
+  Path backup = Path.of("");
 
-  public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("data"));
-    if (parsed.words().size() != 1) {
-      throw new LauncherException("Usage: ./failover restore FILE [--data DIR]");
-    }
-    Path file = Path.of(parsed.words().getFirst()).toAbsolutePath().normalize();
-    Path data = StartCommand.dataDirectory(parsed, commandContext);
+  @Mixin DataOption dataOption = new DataOption();
+
+  @Override
+  public void run(CommandContext commandContext) {
+    Path file = backup.toAbsolutePath().normalize();
+    Path data = dataOption.resolve(commandContext);
     CliConsole console = commandContext.console();
     try (BackupArchive archive = BackupArchive.open(file)) {
       console.step("Verifying " + file, archive::verify);

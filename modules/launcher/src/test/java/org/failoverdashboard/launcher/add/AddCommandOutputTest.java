@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.launcher.LauncherException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,10 +98,10 @@ class AddCommandOutputTest {
   @Test
   void printsValidationErrorsByField() throws JsonProcessingException {
     assertThat(
-            AddCommandOutput.refused(
+            ApiClient.describeProblem(
                 json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
         .isEqualTo("host is away");
-    assertThat(AddCommandOutput.refused(json("{'detail':'Not now.','errors':[]}")))
+    assertThat(ApiClient.describeProblem(json("{'detail':'Not now.','errors':[]}")))
         .isEqualTo("Not now.");
   }
 

@@ -90,7 +90,8 @@ class AddCommandTest {
             "admin",
             "PGPASSWORD",
             "s3cret");
-    AddCommand.run(
+    TestEnvironment.run(
+        AddCommand.class,
         Stream.concat(Stream.of("10.1.0.4", "--region", "fsn1"), Stream.of(options)).toList(),
         TestEnvironment.with(variables, new PrintStream(said, true, UTF_8)));
   }

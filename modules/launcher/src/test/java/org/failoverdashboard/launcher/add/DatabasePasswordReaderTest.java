@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.TestEnvironment;
 import org.junit.jupiter.api.Test;
@@ -18,9 +15,7 @@ class DatabasePasswordReaderTest {
   @TempDir private Path directory;
 
   private static String read(Path file) {
-    List<String> given = List.of("--password-file", file.toString());
-    return DatabasePasswordReader.of(
-        CliArguments.parse(given, Set.of("password-file")), TestEnvironment.here());
+    return DatabasePasswordReader.of(file.toString(), TestEnvironment.here());
   }
 
   @Test

@@ -24,7 +24,10 @@ final class RestoreCommandIT {
     Path data = directory.resolve("data");
     CommandContext commandContext = TestEnvironment.here();
     try (BackupArchive archive = BackupArchive.open(BACKUP)) {
-      RestoreCommand.run(List.of(BACKUP.toString(), "--data", data.toString()), commandContext);
+      TestEnvironment.run(
+          RestoreCommand.class,
+          List.of(BACKUP.toString(), "--data", data.toString()),
+          commandContext);
 
       try (ControlDatabaseHandle control =
           ControlDatabaseHandle.open(

@@ -1,0 +1,184 @@
+package org.failoverdashboard.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the REST API. It uses {@code HttpURLConnection}, which starts much faster than {@code
+ * HttpClient}.
+ */
+public final class ApiClient {
+  private static final String API = "/api/v1";
+  private static final String JSON = "application/json";
+  private static final int CONNECT_TIMEOUT_MS = 10_000;
+  private static final int HEALTH_TIMEOUT_MS = 10_000;
+  private static final int READ_TIMEOUT_MS = 30_000;
+
+  /** An import may check a thousand nodes. */
+  private static final int WRITE_TIMEOUT_MS = 180_000;
+
+  private final String base;
+  private final Supplier<String> authorization;
+  private final @Nullable SSLSocketFactory tls;
+  private final Supplier<UUID> requestIds;
+
+  private record Reply(int status, String body) {}
+
+  @FunctionalInterface
+  private interface RequestWriter {
+    void write(HttpURLConnection connection) throws IOException;
+  }
+
+  ApiClient(
+      URI base,
+      Supplier<String> authorization,
+      @Nullable SSLSocketFactory tls,
+      Supplier<UUID> requestIds) {
+    this.base = base.toString().replaceFirst("(/api/v1)?/*$", "");
+    this.authorization = authorization;
+    this.tls = tls;
+    this.requestIds = requestIds;
+  }
+
+  /** Joins path segments, so that a name cannot address another resource. */
+  public static String path(String... segments) {
+    StringBuilder path = new StringBuilder();
+    for (String segment : segments) {
+      if (segment.matches("\\.*|.*/.*")) {
+        throw ClientException.usage("'" + segment + "' is not a valid name.");
+      }
+      path.append('/').append(URLEncoder.encode(segment, UTF_8).replace("+", "%20"));
+    }
+    return path.toString();
+  }
+
+  public JsonNode get(String path) {
+    return json(get(path, JSON));
+  }
+
+  public String get(String path, String mediaType) {
+    return accepted(
+        send(
+            API + path,
+            READ_TIMEOUT_MS,
+            connection -> {
+              connection.setRequestProperty("Authorization", authorization.get());
+              connection.setRequestProperty("Accept", mediaType);
+            }));
+  }
+
+  public JsonNode post(String path, JsonNode body) {
+    return post(path, JSON, body.toString().getBytes(UTF_8));
+  }
+
+  public JsonNode post(String path, String mediaType, byte[] body) {
+    return json(
+        accepted(
+            send(
+                API + path,
+                WRITE_TIMEOUT_MS,
+                connection -> {
+                  connection.setRequestProperty("Authorization", authorization.get());
+                  connection.setRequestProperty("Content-Type", mediaType);
+                  // HttpURLConnection repeats a request if the connection closes before the
+                  // response.
+                  connection.setRequestProperty("Idempotency-Key", requestIds.get().toString());
+                  connection.setDoOutput(true);
+                  try (OutputStream out = connection.getOutputStream()) {
+                    out.write(body);
+                  }
+                })));
+  }
+
+  /** Returns the health report, which needs no credentials and also comes with HTTP 503. */
+  public JsonNode health() {
+    return json(send("/health", HEALTH_TIMEOUT_MS, _ -> {}).body());
+  }
+
+  private Reply send(String path, int timeoutMs, RequestWriter request) {
+    try {
+      HttpURLConnection connection =
+          (HttpURLConnection) URI.create(base + path).toURL().openConnection();
+      if (tls != null && connection instanceof HttpsURLConnection secure) {
+        secure.setSSLSocketFactory(tls);
+      }
+      connection.setInstanceFollowRedirects(false);
+      connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
+      connection.setReadTimeout(timeoutMs);
+      connection.setRequestProperty("Accept", JSON);
+      request.write(connection);
+      int status = connection.getResponseCode();
+      try (InputStream body =
+          status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+        return new Reply(status, body == null ? "" : new String(body.readAllBytes(), UTF_8));
+      }
+    } catch (SSLException e) {
+      throw new ApiException(
+          ApiException.NO_RESPONSE,
+          "TLS with %s failed: %s\nCheck the host name and port. For a private CA, use --ca-file."
+              .formatted(base, e.getMessage()),
+          e);
+    } catch (IOException e) {
+      throw new ApiException(
+          ApiException.NO_RESPONSE,
+          "Cannot reach Failover Dashboard at %s: %s. Start it, or select another server with --url."
+              .formatted(base, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
+          e);
+    }
+  }
+
+  private String accepted(Reply reply) {
+    if (reply.status() / 100 == 2) {
+      return reply.body();
+    }
+    String message = describeProblem(JsonTrees.parse(reply.body()));
+    if (reply.status() == 401) {
+      message =
+          base
+              + " rejected the credentials. Provide a valid API key with --key-file or FAILOVER_API_KEY.";
+    } else if (message.isEmpty()) {
+      message =
+          "%s returned HTTP %d. Check the URL and that the server has started."
+              .formatted(base, reply.status());
+    }
+    throw new ApiException(reply.status(), message, null);
+  }
+
+  /** Formats an RFC 9457 problem document, with one line per invalid field. */
+  public static String describeProblem(JsonNode problem) {
+    String errors =
+        problem
+            .path("errors")
+            .valueStream()
+            .map(error ->
+                (error.path("field").asText() + " " + error.path("reason").asText()).strip())
+            .collect(Collectors.joining("\n"));
+    return errors.isEmpty() ? problem.path("detail").asText(problem.toString()) : errors;
+  }
+
+  private JsonNode json(String body) {
+    JsonNode json = JsonTrees.parse(body);
+    if (json.isMissingNode()) {
+      throw new ApiException(
+          ApiException.NO_RESPONSE,
+          base + " did not return JSON. Check the URL and that the server has started.",
+          null);
+    }
+    return json;
+  }
+}

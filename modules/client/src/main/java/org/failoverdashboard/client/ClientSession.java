@@ -1,0 +1,36 @@
+package org.failoverdashboard.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * The connection and the output of a running command.
+ *
+ * @param json whether standard output is reserved for JSON
+ */
+public record ClientSession(ApiClient api, Terminal terminal, Time time, boolean json) {
+
+  /** Prints the command's result in the selected format. */
+  public void printResult(JsonNode result, String text) {
+    terminal.print(json ? result.toPrettyString() : text);
+  }
+
+  /** Prints a plan or progress. */
+  public void printMessage(String text) {
+    if (json) {
+      terminal.printError(text);
+    } else {
+      terminal.print(text);
+    }
+  }
+
+  public void sleep(Duration duration) {
+    try {
+      time.sleep(duration);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ClientException(ExitStatus.FAILED, "Interrupted while waiting.", e);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package org.failoverdashboard.client;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+
+/**
+ * Builds JSON trees without an {@code ObjectMapper}, which takes longer to load than a command
+ * takes to run.
+ */
+public final class JsonTrees {
+  private static final JsonFactory PARSERS = new JsonFactory();
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+  private JsonTrees() {}
+
+  public static ObjectNode object() {
+    return NODES.objectNode();
+  }
+
+  /** Returns a missing node if the text is not a JSON object. */
+  static JsonNode parse(String text) {
+    try (JsonParser parser = PARSERS.createParser(text)) {
+      return parser.nextToken() == JsonToken.START_OBJECT ? read(parser) : NODES.missingNode();
+    } catch (IOException malformed) {
+      return NODES.missingNode();
+    }
+  }
+
+  private static JsonNode read(JsonParser parser) throws IOException {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        ObjectNode object = object();
+        while (parser.nextValue() != JsonToken.END_OBJECT) {
+          object.set(parser.currentName(), read(parser));
+        }
+        yield object;
+      }
+      case START_ARRAY -> {
+        ArrayNode array = NODES.arrayNode();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(read(parser));
+        }
+        yield array;
+      }
+      case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
+      case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
+      case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
+      case VALUE_NULL -> NODES.nullNode();
+      default -> NODES.textNode(parser.getText());
+    };
+  }
+}

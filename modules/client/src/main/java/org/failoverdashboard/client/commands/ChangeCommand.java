@@ -1,0 +1,55 @@
+package org.failoverdashboard.client.commands;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.failoverdashboard.client.ClientCommand;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command that makes a change and records its reason in the audit log. */
+abstract class ChangeCommand extends ClientCommand {
+  @Option(
+      names = {"-r", "--reason"},
+      paramLabel = "TEXT",
+      order = 50,
+      description = "The reason, for the audit log. Required without a terminal.")
+  String reason = "";
+
+  @Mixin Confirmation confirmation = new Confirmation();
+
+  final String requireReason(ClientSession session) {
+    String missing = "Nothing was changed. Give a reason for the audit log with --reason.";
+    String given = reason.isBlank() ? session.terminal().ask("Reason: ", missing) : reason;
+    if (given.isBlank()) {
+      throw ClientException.usage(missing);
+    }
+    return given;
+  }
+
+  /**
+   * Makes a reversible change, which needs no confirmation.
+   *
+   * @param resource the path of the changed object
+   * @param action the last segment of the request path
+   * @param description an imperative phrase
+   */
+  final ExitStatus apply(
+      ClientSession session,
+      String resource,
+      String action,
+      ObjectNode request,
+      String description) {
+    if (confirmation.dryRun) {
+      session.printResult(session.api().get(resource), "Would " + description + ".");
+    } else {
+      session.printResult(
+          session
+              .api()
+              .post(resource + "/" + action, request.put("reason", requireReason(session))),
+          "Done: " + description + ".");
+    }
+    return ExitStatus.OK;
+  }
+}

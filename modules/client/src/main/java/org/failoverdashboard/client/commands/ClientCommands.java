@@ -1,0 +1,29 @@
+package org.failoverdashboard.client.commands;
+
+import java.util.List;
+
+/** Lists the client commands as they appear in the help. */
+public final class ClientCommands {
+  public static final List<Class<?>> ALL =
+      List.of(
+          ListCommand.class,
+          ShowCommand.class,
+          ReadinessCommand.class,
+          HistoryCommand.class,
+          AlertsCommand.class,
+          SwitchoverCommand.class,
+          FailoverCommand.class,
+          CommitAloneCommand.class,
+          PauseCommand.class,
+          ResumeCommand.class,
+          MaintenanceCommand.class,
+          JobCommand.Restart.class,
+          JobCommand.Rebuild.class,
+          RegionMoveCommand.Evacuate.class,
+          RegionMoveCommand.Failback.class,
+          WaitCommand.class,
+          InventoryCommand.class,
+          StatusCommand.class);
+
+  private ClientCommands() {}
+}

@@ -1,0 +1,25 @@
+package org.failoverdashboard.client.commands;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "commit-alone",
+    description = "Let a primary commit without its unavailable synchronous standbys.")
+final class CommitAloneCommand extends OperationCommand {
+  CommitAloneCommand() {
+    super("commit-alone", DecisionOutcome.RELEASE);
+  }
+
+  @Override
+  ObjectNode request() {
+    return JsonTrees.object();
+  }
+
+  @Override
+  String question() {
+    return "Let " + cluster + " commit without a standby?";
+  }
+}

@@ -1,0 +1,100 @@
+package org.failoverdashboard.client.commands;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the fields of API responses. A null or missing field yields an empty string. */
+final class Fields {
+  /** The manual's terms for constants that the API keeps for compatibility. */
+  private static final Map<String, String> TERMS =
+      Map.of(
+          "HELD",
+          "paused",
+          "LEFT",
+          "not moved",
+          "LEFT_BEHIND",
+          "incomplete",
+          "CAME_BACK",
+          "recovered",
+          "PRIMARY_DEAD",
+          "primary failed");
+
+  private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
+
+  private Fields() {}
+
+  /** Returns a field, or a nested field such as {@code verdict/state}. */
+  static String text(JsonNode object, String field) {
+    return object.at("/" + field).asText("");
+  }
+
+  /** Formats an enum constant. */
+  static String label(JsonNode object, String field) {
+    String constant = text(object, field);
+    return TERMS.getOrDefault(constant, constant.toLowerCase(Locale.ROOT).replace('_', ' '));
+  }
+
+  /** Describes an enum constant. A newer server may send one that this client does not know. */
+  static <E extends Enum<E>> String describe(
+      JsonNode object, String field, E[] known, Function<E, String> description) {
+    return Stream.of(known)
+        .filter(constant -> constant.name().equals(text(object, field)))
+        .map(description)
+        .findFirst()
+        .orElse(label(object, field));
+  }
+
+  static String timestamp(JsonNode object, String field) {
+    return text(object, field).replaceFirst("\\.\\d+", "");
+  }
+
+  static String list(JsonNode object, String field) {
+    return object.path(field).valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+  }
+
+  static String duration(JsonNode object, String field) {
+    JsonNode millis = object.at("/" + field);
+    if (!millis.isNumber()) {
+      return "";
+    }
+    return millis.asLong() < 1000
+        ? millis.asLong() + " ms"
+        : Math.round(millis.asDouble() / 100) / 10.0 + " s";
+  }
+
+  static String size(JsonNode object, String field) {
+    if (!object.path(field).isNumber()) {
+      return "";
+    }
+    double value = object.path(field).asDouble();
+    int unit = 0;
+    while (value >= 1024 && unit < SIZE_UNITS.size() - 1) {
+      value /= 1024;
+      unit++;
+    }
+    return unit == 0
+        ? (long) value + " B"
+        : Math.round(value * 10) / 10.0 + " " + SIZE_UNITS.get(unit);
+  }
+
+  /** Formats a data loss. Zero known bytes do not prove that nothing was lost. */
+  static String loss(JsonNode object, String bytesField) {
+    if (object.path("loss_excluded").asBoolean()) {
+      return "none";
+    }
+    if (!object.path(bytesField).isNumber()) {
+      return "";
+    }
+    return object.path(bytesField).asLong() > 0 ? size(object, bytesField) + " of WAL" : "possible";
+  }
+
+  /** Returns a further line of output, or nothing if the value is empty. */
+  static String line(String prefix, String value) {
+    return value.isEmpty() ? "" : "\n" + prefix + value;
+  }
+}

@@ -1,0 +1,168 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.StringJoiner;
+import org.failoverdashboard.client.ClientCommand;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.Terminal;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "inventory",
+    description = "Export or apply the regions, clusters and policies.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {InventoryCommand.Export.class, InventoryCommand.Apply.class})
+final class InventoryCommand {
+
+  @Command(name = "export", description = "Print the inventory as YAML, without secrets.")
+  static final class Export extends ClientCommand {
+    @Option(names = "--alerting", description = "Include notification channels and alert routes.")
+    boolean alerting;
+
+    @Override
+    protected ExitStatus run(ClientSession session) {
+      String path = "/inventory?alerting=" + alerting;
+      if (session.json()) {
+        session.terminal().print(session.api().get(path).toPrettyString());
+      } else {
+        session.terminal().printYaml(session.api().get(path, FileFormat.YAML.mediaType));
+      }
+      if (session.terminal().out().checkError()) {
+        throw new ClientException(
+            ExitStatus.FAILED, "The export is incomplete because the output cannot be written.");
+      }
+      return ExitStatus.OK;
+    }
+  }
+
+  enum FileFormat {
+    YAML("application/yaml"),
+    JSON("application/json"),
+    CSV("text/csv");
+
+    final String mediaType;
+
+    FileFormat(String mediaType) {
+      this.mediaType = mediaType;
+    }
+
+    static FileFormat of(Path file) {
+      return switch (file.toString().toLowerCase(Locale.ROOT).replaceFirst(".*\\.", "")) {
+        case "csv", "tsv" -> CSV;
+        case "json" -> JSON;
+        default -> YAML;
+      };
+    }
+  }
+
+  @Command(
+      name = "apply",
+      description = {
+        "Show the differences to a file, then apply them atomically.",
+        "Omitted fields return to their defaults, so start from an export."
+      })
+  static final class Apply extends ClientCommand {
+    private static final int MAX_BYTES = 1 << 20;
+
+    @Parameters(
+        paramLabel = "FILE",
+        description = "Up to 1 MiB of YAML, JSON or CSV; - for standard input.")
+    Path file = Path.of("");
+
+    @Option(
+        names = "--format",
+        paramLabel = "yaml|json|csv",
+        description = "Default: by the file's extension, or else yaml.")
+    @Nullable FileFormat format;
+
+    @Option(
+        names = "--prune",
+        description = "Delete regions, clusters and nodes that the file omits.")
+    boolean prune;
+
+    @Option(names = "--check", description = "Connect to new and changed nodes first.")
+    boolean check;
+
+    @Mixin Confirmation confirmation = new Confirmation();
+
+    @Override
+    protected ExitStatus run(ClientSession session) {
+      byte[] document = read(session.terminal());
+      JsonNode plan = send(session, document, true);
+      String differences = differences(plan);
+      if (confirmation.dryRun || differences.isEmpty()) {
+        session.printResult(
+            plan, differences.isEmpty() ? "No changes." : differences + "\n\nNothing was changed.");
+        return ExitStatus.OK;
+      }
+      session.printMessage(differences);
+      confirmation.require(session, "Apply these changes?");
+      if (!confirmation.yes && !differences(send(session, document, true)).equals(differences)) {
+        throw new ClientException(
+            ExitStatus.REFUSED,
+            "The inventory changed after the plan was shown. Nothing was applied. Run the command again.");
+      }
+      session.printResult(send(session, document, false), "\nApplied.");
+      return ExitStatus.OK;
+    }
+
+    /** Returns raw bytes, because the server detects the encoding. */
+    private byte[] read(Terminal terminal) {
+      boolean standardInput = file.toString().equals("-");
+      try (InputStream in = standardInput ? terminal.in() : Files.newInputStream(file)) {
+        byte[] document = in.readNBytes(MAX_BYTES + 1);
+        if (document.length > MAX_BYTES) {
+          throw ClientException.usage(
+              "The file exceeds 1 MiB. Split it, and apply the parts without --prune.");
+        }
+        return document;
+      } catch (IOException e) {
+        throw new ClientException(
+            ExitStatus.USAGE,
+            "Cannot read " + file + ". Check that the file exists and is readable.",
+            e);
+      }
+    }
+
+    private JsonNode send(ClientSession session, byte[] document, boolean dryRun) {
+      return session
+          .api()
+          .post(
+              "/inventory/import?dry_run=%s&prune=%s&check=%s".formatted(dryRun, prune, check),
+              (format == null ? FileFormat.of(file) : format).mediaType,
+              document);
+    }
+
+    private static String differences(JsonNode plan) {
+      StringJoiner lines = new StringJoiner("\n");
+      for (JsonNode change : plan.path("changes")) {
+        String object = text(change, "what") + " " + text(change, "name");
+        switch (text(change, "action")) {
+          case "unchanged" -> {}
+          case "created" -> lines.add("+ create " + object);
+          case "deleted" -> lines.add("- delete " + object);
+          default -> lines.add("~ change " + object);
+        }
+        for (JsonNode field : change.path("changes")) {
+          lines.add(
+              "    %s: %s -> %s".formatted(text(field, "field"), field.get("from"), field.get("to"))
+                  + (field.path("reset").asBoolean() ? " (reset: not in the file)" : ""));
+        }
+      }
+      return lines.toString();
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.label;
+import static org.failoverdashboard.client.commands.Fields.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Set;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.Table;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Starts, resumes or cancels a maintenance job. */
+abstract class JobCommand extends PlannedCommand {
+  @Parameters(index = "0", paramLabel = "CLUSTER", description = "The cluster's name.")
+  String cluster = "";
+
+  @Option(
+      names = "--resume",
+      order = 40,
+      description = "Continue the failed job with its original options.")
+  boolean resume;
+
+  @Option(names = "--cancel", order = 41, description = "Cancel the running or failed job.")
+  boolean cancel;
+
+  /** Whether this command line refers to the job. */
+  abstract boolean matches(JsonNode job);
+
+  @Override
+  protected final ExitStatus run(ClientSession session) {
+    if (resume && cancel) {
+      throw ClientException.usage("--resume and --cancel cannot be combined.");
+    }
+    if (!resume && !cancel) {
+      return super.run(session);
+    }
+    Set<String> states = resume ? Set.of("FAILED") : Set.of("FAILED", "RUNNING");
+    JsonNode job =
+        session
+            .api()
+            .get(ApiClient.path("clusters", cluster, "jobs"))
+            .path("items")
+            .valueStream()
+            .filter(this::matches)
+            .findFirst()
+            .filter(newest -> states.contains(text(newest, "state")))
+            .orElseThrow(() ->
+                new ClientException(
+                    ExitStatus.REFUSED,
+                    cluster + " has no such job to " + (resume ? "resume." : "cancel.")));
+    String path = Progress.ofJob(job).path();
+    return resume
+        ? resume(session, job, path)
+        : apply(
+            session,
+            path,
+            "cancel",
+            JsonTrees.object(),
+            "cancel the remaining steps of the " + label(job, "kind"));
+  }
+
+  private ExitStatus resume(ClientSession session, JsonNode job, String path) {
+    Table steps = new Table("STATE", "STEP");
+    job.path("steps").forEach(step -> steps.add(label(step, "state"), text(step, "description")));
+    if (confirmation.dryRun) {
+      session.printResult(job, steps.toString());
+      return ExitStatus.OK;
+    }
+    session.printMessage(steps.toString());
+    ObjectNode request = JsonTrees.object().put("reason", requireReason(session));
+    confirmation.require(session, "Resume the " + label(job, "kind") + "?");
+    return follower.followNew(session, submit(session, path + "/resume", request), Progress::ofJob);
+  }
+
+  @Override
+  final Plan plan(JsonNode preview) {
+    return Plan.ofJob(preview);
+  }
+
+  @Override
+  final ExitStatus start(ClientSession session, ObjectNode request, JsonNode preview) {
+    return follower.followNew(session, submit(session, path(), request), Progress::ofJob);
+  }
+
+  @Command(
+      name = "restart",
+      description = "Restart a cluster's nodes one at a time, with a switchover.")
+  static final class Restart extends JobCommand {
+    @Option(
+        names = "--target",
+        paramLabel = "NODE",
+        description = "The switchover target. Default: the best standby.")
+    @Nullable String target;
+
+    @Option(
+        names = "--switch-back",
+        description = "Switch back to the original primary at the end.")
+    boolean switchBack;
+
+    @Option(
+        names = {"--pending-only", "--pending"},
+        description = "Restart only nodes with a pending restart.")
+    boolean pendingOnly;
+
+    @Option(
+        names = "--in-place",
+        description = "Allow restarting the primary without a switchover, which interrupts writes.")
+    boolean inPlace;
+
+    @Mixin SlotLossOption slotLoss = new SlotLossOption();
+
+    @Override
+    String path() {
+      return ApiClient.path("clusters", cluster, "restart");
+    }
+
+    @Override
+    ObjectNode request() {
+      return slotLoss
+          .newRequest()
+          .put("target", target)
+          .put("switch_back", switchBack)
+          .put("pending_only", pendingOnly)
+          .put("in_place", inPlace);
+    }
+
+    @Override
+    String question() {
+      return "Restart " + cluster + "?";
+    }
+
+    @Override
+    boolean matches(JsonNode job) {
+      return text(job, "kind").equals("RESTART");
+    }
+  }
+
+  @Command(
+      name = "rebuild",
+      description = "Replace a standby's data with a new copy from the primary.")
+  static final class Rebuild extends JobCommand {
+    @Parameters(index = "1", paramLabel = "NODE", description = "The standby's name.")
+    String node = "";
+
+    @Override
+    String path() {
+      return ApiClient.path("clusters", cluster, "nodes", node, "rebuild");
+    }
+
+    @Override
+    ObjectNode request() {
+      return JsonTrees.object();
+    }
+
+    @Override
+    String question() {
+      return "Replace the data of " + node + "?";
+    }
+
+    @Override
+    boolean matches(JsonNode job) {
+      return text(job, "kind").equals("REBUILD")
+          && job.path("steps").findValuesAsText("node").contains(node);
+    }
+  }
+}

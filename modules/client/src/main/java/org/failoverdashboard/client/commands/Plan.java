@@ -1,0 +1,103 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.duration;
+import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.list;
+import static org.failoverdashboard.client.commands.Fields.loss;
+import static org.failoverdashboard.client.commands.Fields.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.failoverdashboard.client.Table;
+import org.failoverdashboard.core.api.DecisionOutcome;
+
+/**
+ * The server's dry run of an operation.
+ *
+ * @param allowed whether the operation can start
+ */
+record Plan(String description, boolean allowed) {
+
+  /**
+   * @param expected the outcome that lets the operation start
+   */
+  static Plan ofDecision(JsonNode decision, DecisionOutcome expected) {
+    boolean allowed =
+        text(decision, "outcome").equals(expected.name()) && decision.path("obstacles").isEmpty();
+    StringBuilder output = new StringBuilder();
+    Table candidates = new Table("CANDIDATE", "REGION", "TL", "LSN", "SYNC", "BLOCKED BY");
+    for (JsonNode node : decision.path("candidates")) {
+      candidates.add(
+          text(node, "node"),
+          text(node, "region"),
+          text(node, "timeline"),
+          text(node, "position"),
+          node.path("synchronous").asBoolean() ? "yes" : "no",
+          text(node, "blocked_by"));
+    }
+    output.append(candidates.orElse("")).append('\n');
+    if (decision.path("obstacles").isEmpty()) {
+      output.append(line(allowed ? "Plan: " : "Blocked: ", text(decision, "reason")));
+    }
+    if (allowed) {
+      output.append(line("New primary: ", text(decision, "would_promote")));
+    }
+    output.append(line("Data loss: ", text(decision, "loss")));
+    decision
+        .path("lifted")
+        .forEach(veto -> output.append(line("Overridden: ", text(veto, "reason"))));
+    for (JsonNode obstacle : decision.path("obstacles")) {
+      output
+          .append(line("Blocked: ", text(obstacle, "reason")))
+          .append(line("  Fix: ", text(obstacle, "remedy")))
+          .append(line("  To proceed anyway: ", overrideOption(text(obstacle, "lift"))))
+          .append(line("  Risk: ", text(obstacle, "risk")));
+    }
+    return new Plan(output.toString().strip(), allowed);
+  }
+
+  private static String overrideOption(String id) {
+    return switch (id) {
+      case "" -> "";
+      case SlotLossOption.OVERRIDE -> SlotLossOption.NAME;
+      default -> "--override " + id;
+    };
+  }
+
+  /**
+   * A move can always start: it closes or opens the region, and a blocked cluster may become
+   * movable.
+   */
+  static Plan ofMove(JsonNode preview) {
+    Table table = new Table("CLUSTER", "FROM", "TO", "REGION", "OUTAGE", "DATA LOSS", "BLOCKED BY");
+    for (JsonNode item : preview.path("clusters")) {
+      table.add(
+          text(item, "cluster"),
+          text(item, "from"),
+          text(item, "target"),
+          text(item, "target_region"),
+          duration(item, "estimate/duration_ms"),
+          loss(item, "bytes_at_risk"),
+          text(item, "blocked_by"));
+    }
+    return new Plan(
+        table.orElse("No primary needs to move.")
+            + line(
+                "Warning: no standby remains outside the closed regions for ",
+                list(preview, "without_standby"))
+            + line(
+                "Warning: turning the region off would block commits in ",
+                list(preview, "writes_wait")),
+        true);
+  }
+
+  static Plan ofJob(JsonNode preview) {
+    StringBuilder output = new StringBuilder();
+    int number = 1;
+    for (JsonNode step : preview.path("steps")) {
+      output.append(line(number++ + ". ", text(step, "description")));
+    }
+    preview.path("warnings").forEach(warning -> output.append(line("Warning: ", warning.asText())));
+    preview.path("blockers").forEach(blocker -> output.append(line("Blocked: ", blocker.asText())));
+    return new Plan(output.toString().strip(), preview.path("blockers").isEmpty());
+  }
+}

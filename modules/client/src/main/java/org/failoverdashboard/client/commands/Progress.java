@@ -1,0 +1,132 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.describe;
+import static org.failoverdashboard.client.commands.Fields.duration;
+import static org.failoverdashboard.client.commands.Fields.label;
+import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.text;
+import static org.failoverdashboard.client.commands.Fields.timestamp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.core.api.FailoverStep;
+
+/**
+ * The state of an operation, a region move or a maintenance job.
+ *
+ * @param path the resource to poll
+ * @param waitArguments the arguments with which the {@code wait} command follows it
+ * @param events what has happened so far
+ * @param status {@code PENDING} until it ends
+ * @param needsUser whether it continues only after a user acts
+ */
+record Progress(
+    String path,
+    String waitArguments,
+    List<String> events,
+    String summary,
+    ExitStatus status,
+    boolean needsUser) {
+
+  static Progress ofOperation(JsonNode operation) {
+    String id = text(operation, "id");
+    String state = text(operation, "state");
+    return new Progress(
+        ApiClient.path("operations", id),
+        id,
+        operation
+            .path("steps")
+            .valueStream()
+            .map(step ->
+                text(step, "node")
+                    + ": "
+                    + describe(step, "step", FailoverStep.values(), FailoverStep::description))
+            .toList(),
+        "Status: "
+            + label(operation, "state")
+            + line("Result: ", text(operation, "outcome"))
+            + (state.equals("AWAITS_APPROVAL")
+                ? line(
+                    "A second operator must approve it in the dashboard before ",
+                    timestamp(operation, "approval/until"))
+                : ""),
+        switch (state) {
+          case "COMPLETED" -> ExitStatus.OK;
+          case "WAITING", "RUNNING", "AWAITS_APPROVAL" -> ExitStatus.PENDING;
+          case "REFUSED", "DENIED" -> ExitStatus.REFUSED;
+          default -> ExitStatus.FAILED;
+        },
+        state.equals("AWAITS_APPROVAL"));
+  }
+
+  static Progress ofMove(JsonNode report) {
+    JsonNode move = report.path("move");
+    String id = text(move, "id");
+    return new Progress(
+        ApiClient.path("moves", id),
+        id,
+        move.path("clusters")
+            .valueStream()
+            .map(item ->
+                text(item, "cluster")
+                    + ": "
+                    + label(item, "state")
+                    + (item.hasNonNull("said") ? " (" + text(item, "said") + ")" : ""))
+            .toList(),
+        "Status: %s, %d of %d clusters moved"
+                .formatted(
+                    label(move, "state"),
+                    report.path("moved").asInt(),
+                    move.path("clusters").size())
+            + line("Longest outage: ", duration(report, "longest_ms")),
+        switch (text(move, "state")) {
+          case "DONE" -> ExitStatus.OK;
+          case "MOVING", "HELD" -> ExitStatus.PENDING;
+          default -> ExitStatus.FAILED;
+        },
+        text(move, "state").equals("HELD"));
+  }
+
+  static Progress ofJob(JsonNode job) {
+    String id = text(job, "id");
+    String cluster = text(job, "cluster");
+    ExitStatus status =
+        switch (text(job, "state")) {
+          case "COMPLETED" -> ExitStatus.OK;
+          case "RUNNING", "CANCELING" -> ExitStatus.PENDING;
+          default -> ExitStatus.FAILED;
+        };
+    List<String> events = new ArrayList<>();
+    JsonNode steps = job.path("steps");
+    for (int i = 0; i < steps.size(); i++) {
+      JsonNode step = steps.get(i);
+      String state = text(step, "state");
+      if (!state.equals("PENDING")) {
+        events.add(
+            "[%d/%d] %s: %s"
+                    .formatted(i + 1, steps.size(), label(step, "state"), text(step, "description"))
+                + (state.equals("FAILED")
+                    ? line("", text(step, "output").indent(10).stripTrailing())
+                    : ""));
+      }
+    }
+    if (status == ExitStatus.PENDING && !text(job, "detail").isEmpty()) {
+      events.add(text(job, "detail"));
+    }
+    return new Progress(
+        ApiClient.path("clusters", cluster, "jobs", id),
+        id + " --cluster " + cluster,
+        events,
+        "Status: "
+            + label(job, "state")
+            + line("", text(job, "detail"))
+            + (text(job, "state").equals("FAILED")
+                ? "\nFix the cause and run the command with --resume, or end the job with --cancel."
+                : ""),
+        status,
+        false);
+  }
+}

@@ -1,0 +1,95 @@
+package org.failoverdashboard.client.commands;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.failoverdashboard.client.ApiException;
+import org.failoverdashboard.client.Cli;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Polls an operation and prints its progress. The operation continues if the client exits. */
+final class ProgressFollower {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** Covers the restart of an instance or a failover of the control database. */
+  private static final Duration MAX_OUTAGE = Duration.ofMinutes(2);
+
+  @Option(names = "--no-wait", order = 60, description = "Do not wait for the result.")
+  boolean noWait;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      order = 61,
+      converter = TimeArguments.DurationConverter.class,
+      description = "Stop waiting after this time, such as 10m, and exit with 4.")
+  @Nullable Duration timeout;
+
+  /** Follows an operation that this command has just started. */
+  ExitStatus followNew(
+      ClientSession session, JsonNode accepted, Function<JsonNode, Progress> reader) {
+    Progress progress = reader.apply(accepted);
+    session.printMessage(
+        "\nAccepted. It continues if you disconnect. To reconnect: "
+            + Cli.name()
+            + " wait "
+            + progress.waitArguments());
+    ExitStatus status = follow(session, accepted, reader, Progress::needsUser);
+    return noWait && status == ExitStatus.PENDING && !progress.needsUser() ? ExitStatus.OK : status;
+  }
+
+  /**
+   * @param stopEarly whether to stop although the operation is pending
+   */
+  ExitStatus follow(
+      ClientSession session,
+      JsonNode initial,
+      Function<JsonNode, Progress> reader,
+      Predicate<Progress> stopEarly) {
+    long start = session.time().nanoTime();
+    long lastResponse = start;
+    boolean connected = true;
+    Set<String> printed = Set.of();
+    JsonNode current = initial;
+    while (true) {
+      Progress progress = reader.apply(current);
+      Duration elapsed = Duration.ofNanos(session.time().nanoTime() - start);
+      for (String event : progress.events()) {
+        if (!printed.contains(event)) {
+          session.printMessage("%4d s  %s".formatted(elapsed.toSeconds(), event));
+        }
+      }
+      printed = Set.copyOf(progress.events());
+      if (progress.status() != ExitStatus.PENDING
+          || noWait
+          || stopEarly.test(progress)
+          || (timeout != null && elapsed.compareTo(timeout) >= 0)) {
+        session.printResult(current, progress.summary());
+        return progress.status();
+      }
+      session.sleep(POLL_INTERVAL);
+      try {
+        current = session.api().get(progress.path());
+        lastResponse = session.time().nanoTime();
+        connected = true;
+      } catch (ApiException e) {
+        if (!e.isTransient() || session.time().nanoTime() - lastResponse > MAX_OUTAGE.toNanos()) {
+          throw new ClientException(
+              ExitStatus.PENDING,
+              "The result is unknown, and the operation may still be running. " + e.getMessage(),
+              e);
+        }
+        if (connected) {
+          session.terminal().printError("Retrying. " + e.getMessage());
+        }
+        connected = false;
+      }
+    }
+  }
+}

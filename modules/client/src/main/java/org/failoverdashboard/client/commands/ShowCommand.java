@@ -1,0 +1,110 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.label;
+import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.size;
+import static org.failoverdashboard.client.commands.Fields.text;
+import static org.failoverdashboard.client.commands.Fields.timestamp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ApiException;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.Table;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "show", description = "Show a cluster's nodes, versions and pending restarts.")
+final class ShowCommand extends ViewCommand {
+  @Parameters(paramLabel = "CLUSTER", description = "The cluster's name.")
+  String cluster = "";
+
+  @Override
+  JsonNode fetch(ApiClient api) {
+    String path = ApiClient.path("clusters", cluster);
+    ObjectNode view = (ObjectNode) api.get(path + "/status");
+    ArrayNode warnings = view.putArray("warnings");
+    Function<String, JsonNode> details =
+        resource -> {
+          try {
+            return api.get(resource);
+          } catch (ApiException e) {
+            // The nodes must remain visible during an outage of the control database.
+            warnings.add("Cannot read " + resource + ": " + e.getMessage());
+            return JsonTrees.object();
+          }
+        };
+    view.set("verdict", details.apply(path + "/readiness").get("verdict"));
+    addToNodes(view, details.apply(path).path("nodes"), "name", List.of("host", "port"));
+    addToNodes(
+        view,
+        details.apply(path + "/versions").path("items"),
+        "node",
+        List.of("version", "pending_restart"));
+    return view.set(
+        "scheduled_switchover",
+        SwitchoverCommand.scheduled(details.apply("/scheduled-switchovers"), cluster).orElse(null));
+  }
+
+  private static void addToNodes(
+      JsonNode view, JsonNode details, String nameField, List<String> fields) {
+    for (JsonNode node : view.path("nodes")) {
+      for (JsonNode detail : details) {
+        if (text(detail, nameField).equals(text(node, "name"))) {
+          fields.forEach(field -> ((ObjectNode) node).set(field, detail.get(field)));
+        }
+      }
+    }
+  }
+
+  @Override
+  String render(JsonNode view) {
+    Table nodes =
+        new Table("NODE", "ADDRESS", "REGION", "STATE", "SYNC", "TL", "LSN", "LAG", "VERSION");
+    StringBuilder notes = new StringBuilder();
+    for (JsonNode node : view.path("nodes")) {
+      String name = text(node, "name");
+      nodes.add(
+          name,
+          node.has("host") ? text(node, "host") + ":" + node.path("port").asInt(5432) : "",
+          text(node, "region"),
+          label(node, "state"),
+          text(node, "sync_state"),
+          text(node, "timeline"),
+          text(node, "position"),
+          size(node, "lag_bytes"),
+          text(node, "version"));
+      if (!Set.of("PRIMARY", "STREAMING").contains(text(node, "state"))) {
+        notes.append(line(name + ": ", text(node, "detail")));
+      }
+      notes.append(
+          line(
+              name + " has a pending restart for ",
+              String.join(", ", node.path("pending_restart").findValuesAsText("name"))));
+      notes.append(line(name + " has a simulated fault: ", text(node, "simulated")));
+    }
+    notes.append(
+        line("A switchover is scheduled for ", timestamp(view, "scheduled_switchover/begins_at")));
+    notes.append(line("  Blocked: ", text(view, "scheduled_switchover/obstacle")));
+    view.path("warnings").forEach(warning -> notes.append(line("Warning: ", warning.asText())));
+    Table summary =
+        new Table(
+            "Cluster:",
+            cluster
+                + " (term "
+                + text(view, "term")
+                + (view.path("paused").asBoolean() ? ", paused)" : ")"));
+    summary.add("State:", label(view, "diagnosis/kind") + ": " + text(view, "diagnosis/evidence"));
+    summary.add(
+        "Failover:",
+        view.hasNonNull("verdict")
+            ? label(view, "verdict/state") + ": " + text(view, "verdict/reason")
+            : "");
+    return summary + "\n\n" + nodes + line("", notes.toString());
+  }
+}

@@ -1,0 +1,116 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.text;
+import static org.failoverdashboard.client.commands.Fields.timestamp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.util.Optional;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "switchover",
+    description = "Replace a healthy primary with a standby, without data loss.")
+final class SwitchoverCommand extends OperationCommand {
+
+  @Option(
+      names = {"--target", "--candidate"},
+      paramLabel = "NODE",
+      description = "The new primary. Default: the best standby.")
+  @Nullable String target;
+
+  @Mixin SlotLossOption slotLoss = new SlotLossOption();
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "Schedule it, such as 8h or 2030-01-31T22:00Z.")
+  @Nullable String at;
+
+  @Option(
+      names = "--window-minutes",
+      paramLabel = "N",
+      description = "With --at: how long to retry a blocked switchover.")
+  @Nullable Integer windowMinutes;
+
+  @Option(names = "--cancel", description = "Cancel the scheduled switchover.")
+  boolean cancel;
+
+  private @Nullable Instant scheduledAt;
+
+  SwitchoverCommand() {
+    super("switchover", DecisionOutcome.SWITCH_OVER);
+  }
+
+  /** Finds a cluster's pending switchover in the list of scheduled ones. */
+  static Optional<JsonNode> scheduled(JsonNode list, String cluster) {
+    return list.path("items")
+        .valueStream()
+        .filter(
+            item -> text(item, "cluster").equals(cluster) && text(item, "state").equals("TO_COME"))
+        .findFirst();
+  }
+
+  @Override
+  protected ExitStatus run(ClientSession session) {
+    if (windowMinutes != null && at == null) {
+      throw ClientException.usage("--window-minutes needs --at.");
+    }
+    if (slotLoss.allowed && at != null) {
+      throw ClientException.usage("A scheduled switchover cannot use --allow-slot-loss.");
+    }
+    if (cancel) {
+      return cancel(session);
+    }
+    scheduledAt = at == null ? null : TimeArguments.future("--at", at, session.time().now());
+    return super.run(session);
+  }
+
+  private ExitStatus cancel(ClientSession session) {
+    if (at != null || target != null) {
+      throw ClientException.usage("--cancel cannot be combined with --at or --target.");
+    }
+    JsonNode scheduled =
+        scheduled(session.api().get("/scheduled-switchovers"), cluster)
+            .orElseThrow(() ->
+                new ClientException(ExitStatus.REFUSED, cluster + " has no scheduled switchover."));
+    return apply(
+        session,
+        ApiClient.path("clusters", cluster, "scheduled-switchovers", text(scheduled, "id")),
+        "cancel",
+        JsonTrees.object(),
+        "cancel the switchover at " + timestamp(scheduled, "begins_at"));
+  }
+
+  @Override
+  ObjectNode request() {
+    return slotLoss.newRequest().put("target", target);
+  }
+
+  @Override
+  String question() {
+    return "Switch over " + cluster + (scheduledAt == null ? " now?" : " at " + scheduledAt + "?");
+  }
+
+  @Override
+  ExitStatus start(ClientSession session, ObjectNode request, JsonNode preview) {
+    if (scheduledAt == null) {
+      return super.start(session, request, preview);
+    }
+    request.put("at", scheduledAt.toString()).put("window_minutes", windowMinutes);
+    session.printResult(
+        submit(session, ApiClient.path("clusters", cluster, "scheduled-switchovers"), request),
+        "\nScheduled for " + scheduledAt + ".");
+    return ExitStatus.OK;
+  }
+}

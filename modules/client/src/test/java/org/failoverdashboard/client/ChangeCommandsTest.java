@@ -1,0 +1,167 @@
+package org.failoverdashboard.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ChangeCommandsTest extends ClientFixture {
+  private static final String SWITCHOVER = "/clusters/billing/switchover";
+  private static final String PLAN = "200 {'outcome':'SWITCH_OVER','would_promote':'b'}";
+  private static final String RUNNING =
+      "200 {'id':'1','state':'RUNNING','steps':[{'step':'PROMOTE','node':'b'}]}";
+
+  @BeforeEach
+  void acceptASwitchover() {
+    respond(SWITCHOVER, PLAN, "202 {'operation':{'id':'1','state':'WAITING'}}");
+    respond("/operations/1", RUNNING, "503 {}", RUNNING, RUNNING.replace("RUNNING", "COMPLETED"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--dry-run --yes, , 0",
+    "-r test, , 2",
+    "--yes, , 2",
+    "-r test, n, 3",
+    "-r test, '', 3"
+  })
+  void changesNothingWithoutReasonAndConfirmation(String options, String input, int code) {
+    typed = input;
+    run(code, "switchover billing " + options);
+    assertThat(out).contains("New primary: b");
+    assertThat(requests)
+        .singleElement()
+        .extracting(Request::body)
+        .asString()
+        .contains("'dry_run':true");
+  }
+
+  @Test
+  void promotesTheConfirmedNodeAndPrintsEachStepOnce() {
+    typed = "new kernel\ny\n";
+    run(0, "switchover billing");
+    assertThat(requests.get(1).body()).isEqualTo("{'target':'b','reason':'new kernel'}");
+    assertThat(out).containsOnlyOnce("b: promoting a standby").contains("Status: completed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "COMPLETED, 0",
+    "ABANDONED, 1",
+    "EXPIRED, 1",
+    "REFUSED, 3",
+    "AWAITS_APPROVAL, 4",
+    "RUNNING, 4"
+  })
+  void reportsTheResultAsExitCodeAndOneJsonDocument(String state, int code) {
+    respond("/operations/1", "200 {'id':'1','state':'" + state + "'}");
+    run(code, "switchover billing -y -r test -o json --timeout 2s");
+    assertThat(out).isEqualToIgnoringWhitespace("{\"id\":\"1\",\"state\":\"" + state + "\"}");
+  }
+
+  @Test
+  void noWaitReturnsOnceAcceptedAndWaitReconnects() {
+    run(0, "switchover billing -y -r test --no-wait");
+    assertThat(requests).hasSize(2);
+    assertThat(out).contains("failover wait 1");
+    run(0, "wait 1");
+    respond("/moves/2", "200 {'move':{'id':'2','state':'LEFT_BEHIND'}}");
+    run(1, "wait 2");
+    assertThat(out).contains("incomplete");
+  }
+
+  @Test
+  void lostContactIsNotReportedAsFailure() {
+    respond("/operations/1", "503 {}");
+    run(4, "switchover billing -y -r test");
+    assertThat(err).containsOnlyOnce("Retrying").contains("result is unknown");
+    respond(SWITCHOVER, PLAN, "504 timeout");
+    run(4, "switchover billing -y -r test");
+    assertThat(err).contains("may have been accepted");
+  }
+
+  @Test
+  void yesDoesNotOverrideAGuard() {
+    respond(
+        "/clusters/billing/failover",
+        "200 {'outcome':'REFUSE','obstacles':[{'lift':'cool-down','risk':'flapping'}]}");
+    run(3, "failover billing -y -r test");
+    assertThat(requests).hasSize(1);
+    assertThat(out).contains("--override cool-down", "Risk: flapping");
+  }
+
+  @Test
+  void losingALogicalSlotNeedsItsOwnOption() {
+    respond(SWITCHOVER, "200 {'outcome':'REFUSE','obstacles':[{'lift':'logical-slot-loss'}]}");
+    run(3, "switchover billing -y -r test");
+    assertThat(out).contains("--allow-slot-loss");
+    acceptASwitchover();
+    run(0, "switchover billing -y -r test --allow-slot-loss");
+    assertThat(requests.get(1).body()).contains("'override':['logical-slot-loss']");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "switchover billing --timeout soon",
+        "switchover billing --at 2031-01-01T10:00",
+        "switchover billing --window-minutes 5",
+        "pause billing --until 2020-01-01T00:00Z",
+        "pause ..",
+        "restart billing --resume --cancel"
+      })
+  void rejectsInvalidArgumentsBeforeAnyRequest(String line) {
+    run(2, line + " -y -r test");
+    assertThat(requests).isEmpty();
+    assertThat(err).doesNotContain("Exception");
+  }
+
+  @Test
+  void pausesForADurationAndKeepsTheReasonLiteral() {
+    respond("/clusters/billing", "200 {}");
+    run(0, "pause billing --dry-run");
+    assertThat(requests).extracting(Request::line).containsExactly("GET /clusters/billing");
+    respond("/clusters/billing/pause", "200 {}");
+    for (String reason : List.of("@pom.xml", "${env:HOME}")) {
+      run(0, "pause billing --until 2h -r " + reason);
+      assertThat(requests.getFirst().body())
+          .isEqualTo("{'until':'2030-01-01T02:00:00Z','reason':'" + reason + "'}");
+    }
+  }
+
+  @Test
+  void showsTheOutputOfAFailedRestartAndResumesIt() {
+    String failed =
+        "{'id':'3','cluster':'billing','kind':'RESTART','state':'FAILED','steps':[{'state':'FAILED','node':'b','output':'no such unit'}]}";
+    respond("/clusters/billing/restart", "200 {'blockers':[]}", "202 " + failed);
+    run(1, "restart billing -y -r test");
+    assertThat(out).contains("no such unit", "--resume");
+    respond("/clusters/billing/jobs", "200 {'items':[" + failed + "]}");
+    respond("/clusters/billing/jobs/3/resume", "200 " + failed.replace("FAILED", "COMPLETED"));
+    run(3, "rebuild billing b --resume -y -r test");
+    run(0, "restart billing --resume -y -r test");
+  }
+
+  @Test
+  void appliesOnlyTheConfirmedDifferences(@TempDir Path directory) throws IOException {
+    String apply =
+        "inventory apply --prune " + Files.writeString(directory.resolve("Nodes.CSV"), "a;b");
+    String plan = "200 {'changes':[{'what':'cluster','name':'old','action':'deleted'}]}";
+    typed = "y";
+    respond("/inventory/import", plan, plan.replace("old", "new"));
+    run(3, apply);
+    assertThat(out).contains("- delete cluster old");
+    assertThat(requests).allMatch(request -> request.line().contains("dry_run=true"));
+    run(0, apply);
+    assertThat(requests.getLast().line()).contains("dry_run=false&prune=true");
+    assertThat(requests.getLast().contentType()).isEqualTo("text/csv");
+  }
+}

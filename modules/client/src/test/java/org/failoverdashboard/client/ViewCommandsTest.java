@@ -1,0 +1,92 @@
+package org.failoverdashboard.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class ViewCommandsTest extends ClientFixture {
+  private static final String CLUSTER =
+      """
+      {'name':'billing','primary':'a','diagnosis':{'kind':'DEGRADED'},'nodes':[
+       {'name':'a','region':'fra','state':'PRIMARY'},
+       {'name':'b','state':'STREAMING','lag_bytes':1536},{'name':'c','state':'DOWN','lag_bytes':null}]}
+      """;
+
+  @Test
+  void listsOneRowPerCluster() {
+    respond("/status", "200 {'clusters':[" + CLUSTER + "]}");
+    respond("/readiness", "200 {'items':[{'cluster':'billing','verdict':{'state':'NOT_READY'}}]}");
+    run(0, "list");
+    assertThat(out)
+        .isEqualTo(
+            """
+            CLUSTER  STATE     PRIMARY  REGION  STREAMING  MAX LAG  FAILOVER
+            billing  degraded  a        fra     1/2        1.5 KiB  not ready
+            """);
+    run(0, "list --tag production");
+    assertThat(out).isEqualTo("No clusters found.\n");
+    run(1, "list biling");
+    run(3, "readiness");
+  }
+
+  @Test
+  void showsNodesWhileOtherDetailsAreUnavailable() {
+    respond("/clusters/billing/status", "200 " + CLUSTER);
+    respond(
+        "/clusters/billing/versions",
+        "200 {'items':[{'node':'b','version':'18.6','pending_restart':[{'name':'shared_buffers'}]}]}");
+    respond("/scheduled-switchovers", "503 {'detail':'No control database.'}");
+    run(0, "show billing");
+    assertThat(out)
+        .contains("18.6", "b has a pending restart for shared_buffers", "No control database.");
+  }
+
+  @Test
+  void escapesServerTextInTablesJsonAndErrors() throws IOException {
+    String hostile = "\\u001b[2J\\u009b1m\\r\\u202e\\nforged";
+    String printable = "[ -~\n]+";
+    respond("/alerts", "200 {'open':[{'summary':'" + hostile + "'}]}");
+    run(0, "alerts");
+    assertThat(out).matches(printable).hasLineCount(2);
+    run(0, "alerts -o json");
+    assertThat(out).matches(printable);
+    JsonMapper mapper = new JsonMapper();
+    assertThat(mapper.readTree(out).at("/open/0/summary"))
+        .isEqualTo(mapper.readTree('"' + hostile + '"'));
+    respond("/alerts", "403 {'detail':'" + hostile + "'}");
+    run(1, "alerts");
+    assertThat(err).matches(printable);
+  }
+
+  @Test
+  void statusKeepsItsJsonAndExitCodeInScripts() {
+    respond("/health", "503 {'status':'DOWN'}");
+    run(0, "status");
+    assertThat(out).isEqualTo("{\n  \"status\" : \"DOWN\"\n}\n");
+    assertThat(requests.getFirst().authorization()).isNull();
+    typed = "";
+    run(3, "status --check");
+    assertThat(out).startsWith("Failover Dashboard is DOWN.");
+  }
+
+  @Test
+  void watchSurvivesAnOutageButNotARevokedKey() {
+    respond("/alerts", "200 {'open':[]}", "503 {}", "200 {'open':[]}", "401 {}");
+    run(1, "alerts --watch -o json");
+    assertThat(out).isEqualTo("{\"open\":[]}\n".repeat(2));
+    assertThat(err).contains("out of date", "rejected the credentials");
+  }
+
+  @Test
+  void historyReadsFurtherPagesAndDoesNotClaimUnprovedSafety() {
+    respond(
+        "/incidents",
+        "200 {'items':[{'cluster':'other'}],'next_cursor':'7'}",
+        "200 {'items':[{'cluster':'billing','rpo_bytes':0,'loss_excluded':false}],'next_cursor':'8'}");
+    run(0, "history billing --limit 1");
+    assertThat(requests.getLast().line()).endsWith("cursor=7");
+    assertThat(out).hasLineCount(2).contains("possible");
+  }
+}

@@ -1,0 +1,29 @@
+package org.failoverdashboard.launcher;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The {@code --data} option. */
+public final class DataOption {
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      order = 90,
+      description =
+          "The data directory (FAILOVER_DATA). Default: data in a release, ~/.failover-dashboard in a checkout.")
+  @Nullable Path directory;
+
+  /** Returns the absolute path of the data directory. */
+  public Path resolve(CommandContext commandContext) {
+    Map<String, String> variables = commandContext.variables();
+    String home = variables.getOrDefault("HOME", System.getProperty("user.home"));
+    Path configured =
+        Path.of(
+            variables.getOrDefault(
+                "FAILOVER_DATA", Path.of(home, ".failover-dashboard").toString()));
+    return Objects.requireNonNullElse(directory, configured).toAbsolutePath().normalize();
+  }
+}
