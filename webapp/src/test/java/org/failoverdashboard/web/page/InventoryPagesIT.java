@@ -171,6 +171,10 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.press("write");
     assertThat(page.getByText("Applied changes")).isVisible();
     assertThat(page.locator("main table")).containsText("region qa-1");
+    dashboardBrowser.fill("document", place.replace("name: Doha, ", ""));
+    dashboardBrowser.press("preview");
+    assertThat(page.locator("main")).containsText("1 omitted field is reset.");
+    assertThat(page.locator("main table")).containsText("name Doha → qa-1 (reset)");
     dashboardBrowser.open("/inventory/regions/qa-1");
     dashboardBrowser.fill("confirm", "qa-1");
     dashboardBrowser.press("delete");

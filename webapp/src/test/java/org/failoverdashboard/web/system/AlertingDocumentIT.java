@@ -56,6 +56,24 @@ final class AlertingDocumentIT {
     assertThat(actions(adminRestClient.post(IMPORT, YAML, exported))).containsOnly("unchanged");
   }
 
+  @Test
+  void dryRunListsTheSecretThatANewServerResets() throws IOException, InterruptedException {
+    String document = DOCUMENT.formatted("lag");
+    actions(
+        adminRestClient.post(
+            IMPORT, YAML, document.replace("address:", "secret: hunter2, address:")));
+
+    AdminRestClient.Answer preview =
+        adminRestClient.post(
+            IMPORT + "?dry_run=true", YAML, document.replace("127.0.0.1", "127.0.0.2"));
+
+    assertThat(preview.json().findParents("reset"))
+        .filteredOn(it -> it.path("reset").asBoolean())
+        .map(it -> it.path("field").asText())
+        .containsExactly("secret");
+    assertThat(preview.text()).doesNotContain("hunter2");
+  }
+
   private static List<String> actions(AdminRestClient.Answer answer) throws IOException {
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return answer.json().path("changes").findValues("action").stream()

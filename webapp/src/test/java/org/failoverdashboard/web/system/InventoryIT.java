@@ -24,6 +24,27 @@ final class InventoryIT extends UnchangedInventory {
   private final Time time = new SystemTime();
 
   @Test
+  void importKeepsThePauseAndListsResets() throws IOException, InterruptedException {
+    String document = system.outsideTheLab();
+    adminRestClient.post(
+        "/inventory/import",
+        YAML,
+        document.replace("- name: far\n", "- name: far\n    tags: [test]\n"));
+    try {
+      adminRestClient.post("/clusters/far/pause", JSON, "{\"reason\": \"upgrade\"}");
+
+      for (String query : List.of("?dry_run=true", "")) {
+        JsonNode result = adminRestClient.post("/inventory/import" + query, YAML, document).json();
+        assertThat(result.findValuesAsText("field")).containsExactly("tags");
+        assertThat(result.findValuesAsText("reset")).containsExactly("true");
+      }
+      assertThat(adminRestClient.get("/clusters/far").json().path("paused").asBoolean()).isTrue();
+    } finally {
+      adminRestClient.delete("/clusters/far", "*");
+    }
+  }
+
+  @Test
   void exportedAndImportedAgainNothingChanges() throws IOException, InterruptedException {
     JsonNode changes =
         adminRestClient.post("/inventory/import?prune=true", YAML, before).json().path("changes");

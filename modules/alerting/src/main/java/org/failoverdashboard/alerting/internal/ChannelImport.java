@@ -36,7 +36,15 @@ final class ChannelImport implements ImportSection {
   private static final String PLACE = "alerting.";
 
   /** The desired state of a channel. */
-  private record Wanted(String name, Optional<ChannelTarget> before, ChannelTarget target) {
+  private record Wanted(
+      String name, ChannelForm sent, Optional<ChannelTarget> before, ChannelTarget target) {
+    private static List<FieldChange> reset(
+        String field, @Nullable String sent, String from, String to) {
+      return sent == null && !from.isEmpty() && !from.equals(to)
+          ? List.of(new FieldChange(field, "(hidden)", to.isEmpty() ? null : "(default)", true))
+          : List.of();
+    }
+
     boolean changes() {
       return before.filter(target::equals).isEmpty();
     }
@@ -46,10 +54,17 @@ final class ChannelImport implements ImportSection {
           before.isEmpty() ? Action.CREATED : changes() ? Action.CHANGED : Action.UNCHANGED;
       String is = ChannelValidator.shown(target);
       String was = before.map(ChannelValidator::shown).orElse(null);
-      List<FieldChange> fields =
+      List<FieldChange> fields = new ArrayList<>();
+      fields.add(
           is.equals(was)
-              ? List.of(new FieldChange("secret", null, "(address or secret changed)"))
-              : List.of(new FieldChange("address", was, is));
+              ? new FieldChange("secret", null, "(address or secret changed)")
+              : new FieldChange("address", was, is));
+      before.ifPresent(old -> {
+        // Omitted credentials are not carried over to another server or user.
+        fields.addAll(reset("secret", sent.secret(), old.secret(), target.secret()));
+        fields.addAll(reset("user", sent.user(), old.user(), target.user()));
+        fields.addAll(reset("sender", sent.sender(), old.sender(), target.sender()));
+      });
       return new InventoryChange(
           What.CHANNEL, name, action, action == Action.UNCHANGED ? List.of() : fields);
     }
@@ -190,6 +205,7 @@ final class ChannelImport implements ImportSection {
     ChannelForm sent = Objects.requireNonNull(channel).form();
     return new Wanted(
         name,
+        sent,
         before,
         ChannelValidator.read(before.map(it -> ChannelValidator.completed(sent, it)).orElse(sent)));
   }

@@ -27,6 +27,7 @@ import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
+import org.failoverdashboard.regions.domain.ImportResets;
 import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.internal.QueryCache.Query;
 import org.failoverdashboard.regions.internal.servers.NodeConnectionValidator;
@@ -95,7 +96,7 @@ public class StoredInventoryEditor implements InventoryEditor {
       servers.check(planned);
     }
     if (options.dryRun()) {
-      return joined(planned.changes(), beside);
+      return report(edit, planned, beside);
     }
     if (edit instanceof Pause pause) {
       notifyListeners(pause);
@@ -103,11 +104,15 @@ public class StoredInventoryEditor implements InventoryEditor {
     InventoryDraft written = limiter.run(() -> withDatabase(() -> store.write(edit, actor)));
     cache.invalidate();
     inventory.refresh();
-    return joined(written.changes(), beside);
+    return report(edit, written, beside);
   }
 
-  private static List<InventoryChange> joined(
-      List<InventoryChange> inventory, List<InventoryChange> beside) {
+  private static List<InventoryChange> report(
+      InventoryEdit edit, InventoryDraft draft, List<InventoryChange> beside) {
+    List<InventoryChange> inventory =
+        edit instanceof Import document
+            ? ImportResets.mark(draft, document.form())
+            : draft.changes();
     return Stream.concat(inventory.stream(), beside.stream()).toList();
   }
 
