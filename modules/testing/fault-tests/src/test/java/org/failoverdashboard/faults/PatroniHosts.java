@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +14,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +44,7 @@ import org.failoverdashboard.lab.network.LinkFault;
  * loopback address of its own, so that all have the same ports, as hosts do.
  */
 final class PatroniHosts implements AutoCloseable {
-  private static final Path PATRONI = Path.of("/usr/bin/patroni");
+  private static final Path PATRONI = Path.of(System.getProperty("patroni", "/usr/bin/patroni"));
   private static final Path ETCD = Path.of("/usr/bin/etcd");
   private static final Path SERVERS = Path.of("/usr/lib/postgresql");
 
@@ -296,6 +302,35 @@ final class PatroniHosts implements AutoCloseable {
   private static Path binaries() throws IOException {
     try (Stream<Path> versions = Files.list(SERVERS)) {
       return versions.sorted().toList().getLast().resolve("bin");
+    }
+  }
+
+  /** Returns the first value of a query; empty if the server is unavailable. */
+  String query(String name, String sql) {
+    String url = "jdbc:postgresql://" + server(name) + "/postgres?user=postgres&loginTimeout=5";
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql)) {
+      return row.next() ? row.getString(1) : "";
+    } catch (SQLException unavailable) {
+      return "";
+    }
+  }
+
+  /** Suspends a server process, and returns the action that resumes it. */
+  Runnable suspend(String name, String backendType) {
+    String pid =
+        query(name, "select pid from pg_stat_activity where backend_type = '" + backendType + "'");
+    signal("STOP", pid);
+    return () -> signal("CONT", pid);
+  }
+
+  private static void signal(String signal, String pid) {
+    try {
+      assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().onExit().join().exitValue())
+          .isZero();
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
     }
   }
 

@@ -20,8 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
@@ -178,6 +181,77 @@ class PatroniIT {
           }
         }
       }
+    }
+  }
+
+  /** Patroni 4.1 passes the leader key to a replica if a WAL sender delays the shutdown. */
+  @Test
+  void clusterSwitchoverSurvivesASlowShutdown() throws Exception {
+    try (PatroniHosts main =
+            new PatroniHosts(Files.createDirectory(directory.resolve("east")), "n1", "n2");
+        LabControlDatabase control = new LabControlDatabase(directory.resolve("control"))) {
+      await("the main cluster", () -> main.well().size() == 2);
+      String leader = main.well().getFirst();
+      Map<String, Object> upstream = Map.of("host", PatroniHosts.host(leader), "port", main.port());
+      try (PatroniHosts standby =
+              new PatroniHosts(Files.createDirectory(directory.resolve("west")), upstream, "w4");
+          LabInstance instance = observer(control, main, standby)) {
+        await(
+            "replication",
+            () ->
+                standby.query("w4", "select status from pg_stat_wal_receiver").equals("streaming"));
+        declare(control, LAB, main);
+        declare(control, "west", standby);
+        control.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
+        control.execute("update cluster set patroni = ? where name = 'west'", standby.api());
+        instance.start();
+        await("a published primary", () -> !control.texts(PUBLISHED, LAB).isEmpty());
+        try (Writer writer = new Writer(PatroniHosts.url(main, standby))) {
+          Runnable resume = standby.suspend("w4", "walreceiver");
+          changePlaces(
+              instance,
+              LAB,
+              "west",
+              () -> {
+                await(
+                    "a standby leader",
+                    () ->
+                        main.well().stream()
+                            .limit(1)
+                            .anyMatch(
+                                it -> main.query(it, "select pg_is_in_recovery()").equals("t")));
+                resume.run();
+              });
+
+          assertThat(control.published("west")).isEqualTo("w4");
+          assertThat(writer.missing()).isEmpty();
+        }
+      }
+    }
+  }
+
+  /** Patroni responds with "status unknown" after 20 s, while it still waits for the checkpoint. */
+  @Test
+  void switchoverSurvivesASlowCheckpoint() throws Exception {
+    try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
+        LabControlDatabase control = new LabControlDatabase(directory.resolve("control"));
+        LabInstance instance = observer(control, hosts)) {
+      await("two members", () -> hosts.well().size() == 2);
+      declare(control, LAB, hosts);
+      control.execute("update cluster set patroni = ?", hosts.api());
+      instance.start();
+      await("a published primary", () -> !control.texts(PUBLISHED, LAB).isEmpty());
+      String target = hosts.well().getLast();
+      Runnable resume = hosts.suspend(hosts.well().getFirst(), "checkpointer");
+
+      changePlaces(
+          instance,
+          LAB,
+          target,
+          () -> CompletableFuture.delayedExecutor(30, TimeUnit.SECONDS).execute(resume));
+
+      assertThat(control.published(LAB)).isEqualTo(target);
+      assertThat(control.text("select outcome from operation")).contains("status unknown");
     }
   }
 
@@ -413,7 +487,8 @@ class PatroniIT {
             Thread.sleep(10);
           }
         } catch (SQLException next) {
-          // It signs in to whoever leads by then.
+          // The next connection goes to the new primary.
+          LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         } catch (InterruptedException stopped) {
           return;
         }
