@@ -135,7 +135,7 @@ final class SettingsLoader {
     register(PASSWORD_LIFE, "GIVEN_PASSWORD_LIFE");
     register(
         READABLE, "DB_CA_FILE REDIS_CA_FILE NODES_CA_FILE HTTPS_CERTIFICATE_FILE HTTPS_KEY_FILE");
-    register(READABLE, "ALERTS_CA_FILE");
+    register(READABLE, "ALERTS_CA_FILE PATRONI_CERTIFICATE_FILE PATRONI_KEY_FILE");
     // The web application validates these, and runs without the provider if they are
     // invalid.
     register(TEXT, "OIDC_ISSUER OIDC_CLIENT_ID OIDC_ROLES OIDC_GROUPS_CLAIM OIDC_NAME_CLAIM");
@@ -239,7 +239,9 @@ final class SettingsLoader {
     Stream<String> halves =
         Stream.of(
                 incompletePair(variables, CERTIFICATE, CERTIFICATE_KEY),
-                incompletePair(variables, CERTIFICATE_KEY, CERTIFICATE))
+                incompletePair(variables, CERTIFICATE_KEY, CERTIFICATE),
+                incompletePair(
+                    variables, "FAILOVER_PATRONI_KEY_FILE", "FAILOVER_PATRONI_CERTIFICATE_FILE"))
             .flatMap(Optional::stream);
     Stream<String> unknown =
         variables.entrySet().stream()

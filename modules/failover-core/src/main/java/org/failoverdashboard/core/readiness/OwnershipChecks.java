@@ -93,6 +93,17 @@ final class OwnershipChecks {
                   + " correct. Error: {value}.",
               null),
           new ReadinessCheck(
+              "patroni-denied",
+              FORBIDS_SWITCHOVER,
+              "Patroni's HTTPS API denies changes from this instance",
+              facts ->
+                  patroni(facts)
+                      .flatMap(it -> Stream.ofNullable(it.denial()))
+                      .map(why -> Hit.everywhere("", why)),
+              "Patroni denies access, so a switchover, failover or pause cannot be requested here.",
+              "Correct the access settings. Error: {value}.",
+              null),
+          new ReadinessCheck(
               "patroni-paused",
               FORBIDS_FAILOVER,
               "Patroni is paused",

@@ -142,6 +142,10 @@ class ReadinessTableTest {
             "patroni"),
         new Case(it -> it.patroni(patroni(true, "streaming", false)), "patroni-paused", "patroni"),
         new Case(
+            it -> it.patroni(new PatroniCluster(false, List.of(), null, "Access is denied")),
+            "patroni-denied",
+            "patroni"),
+        new Case(
             it ->
                 new Answers(TestCluster.healthy().paused())
                     .patroni(patroni(false, "streaming", false)),

@@ -38,6 +38,7 @@ import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
@@ -158,6 +159,7 @@ public final class FailoverAssembly {
       Optional<String> rejoinCommand,
       Duration rejoinLimit,
       HookSettings hooks,
+      PatroniClientCertificate patroniCertificate,
       Consumer<DomainEvent> listeners,
       ThreadFactory threads,
       IdGenerator ids,
@@ -254,7 +256,7 @@ public final class FailoverAssembly {
             given.time());
     snapshotFactory.useHookStatus(hooks::status);
     this.ownershipStore = new OwnershipStore(given.database(), given.events());
-    this.patroni = new PatroniRestClient(given.inventory());
+    this.patroni = new PatroniRestClient(given.inventory(), given.patroniCertificate());
     OwnershipMarkerWriter markerWriter =
         new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
     this.readiness =

@@ -25,6 +25,7 @@ import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
@@ -64,6 +65,7 @@ class FailoverBeans {
       SwitchoverPermission switchoverPermission,
       @ConfigProperty(name = "failover.rejoin.command") Optional<String> rejoinCommand,
       @ConfigProperty(name = "failover.rejoin.limit", defaultValue = "PT4H") Duration rejoinLimit,
+      PatroniClientCertificate patroniCertificate,
       FaultSimulationService simulationService,
       Event<DomainEvent> events,
       Event<ReadinessChanged> readiness,
@@ -88,6 +90,7 @@ class FailoverBeans {
                 // The launcher merges all settings into the environment. Their names vary by
                 // cluster.
                 new HookSettings(System.getenv()),
+                patroniCertificate,
                 new DrillMarker(simulationService::running, events::fire),
                 threads,
                 idGenerator,

@@ -15,6 +15,7 @@ import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
@@ -87,6 +88,7 @@ final class LabInstance implements AutoCloseable {
                 settings.rejoinCommand(),
                 Duration.ofMinutes(2),
                 new HookSettings(settings.hooks()),
+                PatroniClientCertificate.NONE,
                 listener,
                 threads,
                 idGenerator,

@@ -14,7 +14,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,16 +24,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * declared nodes, without redirects or proxies.
  */
 public final class PatroniRestClient implements PatroniClient {
-  private static final Duration CONNECT = Duration.ofSeconds(2);
+
   private static final Duration QUESTION = Duration.ofSeconds(5);
 
   /**
@@ -61,6 +60,9 @@ public final class PatroniRestClient implements PatroniClient {
 
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+  private static final String CERTIFICATE_SETTINGS =
+      "FAILOVER_PATRONI_CERTIFICATE_FILE and FAILOVER_PATRONI_KEY_FILE";
 
   /** With this status or higher, the operation may have started. */
   private static final int BROKEN = 500;
@@ -74,12 +76,12 @@ public final class PatroniRestClient implements PatroniClient {
 
   private final Inventory inventory;
   private final ObjectMapper json = new ObjectMapper();
-  private @Nullable HttpClient client;
+  private final PatroniHttpClients clients;
 
   private sealed interface CallResult {}
 
   /** A member's response. */
-  private record Answered(int status, String body) implements CallResult {}
+  private record Answered(Node node, int status, String body) implements CallResult {}
 
   /**
    * No member responded.
@@ -88,7 +90,8 @@ public final class PatroniRestClient implements PatroniClient {
    */
   private record NoResponse(boolean sent, String why) implements CallResult {}
 
-  public PatroniRestClient(Inventory inventory) {
+  public PatroniRestClient(Inventory inventory, PatroniClientCertificate certificate) {
+    this.clients = new PatroniHttpClients(inventory, certificate);
     this.inventory = inventory;
   }
 
@@ -102,19 +105,37 @@ public final class PatroniRestClient implements PatroniClient {
   public PatroniCluster status(Cluster cluster) throws InterruptedException {
     return switch (send(cluster, primaryFirst(cluster), "GET", CLUSTER, null, QUESTION)) {
       case NoResponse(boolean _, String why) -> PatroniCluster.unresponsive(why);
-      case Answered(int status, String body) when status == OK -> read(body);
+      case Answered(Node node, int status, String body) when status == OK ->
+          read(cluster, node, body);
       case Answered answered -> PatroniCluster.unresponsive(describe(answered));
     };
   }
 
-  private PatroniCluster read(String body) {
+  /**
+   * Returns why the node denies changes, or null. Patroni checks access first, and then rejects the
+   * empty patch with status 400. Plain HTTP is not tested, because that would keep exposing the
+   * password.
+   */
+  private @Nullable String denial(Cluster cluster, Node node) throws InterruptedException {
+    PatroniApi api = inventory.patroni(cluster.id()).orElse(null);
+    return api != null
+            && api.tls()
+            && api.trusts(node)
+            && send(api, node, "PATCH", CONFIG, Map.of(), QUESTION) instanceof Answered answered
+            && (answered.status() == UNAUTHORIZED || answered.status() == FORBIDDEN)
+        ? describe(answered)
+        : null;
+  }
+
+  private PatroniCluster read(Cluster cluster, Node node, String body) throws InterruptedException {
     try {
       JsonNode said = json.readTree(body);
       List<Member> members = new ArrayList<>();
       said.path("members").forEach(member -> members.add(member(member)));
       return members.isEmpty()
           ? PatroniCluster.unresponsive("the response lists no members: " + shortened(body))
-          : new PatroniCluster(said.path("pause").asBoolean(), members, null);
+          : new PatroniCluster(
+              said.path("pause").asBoolean(), members, null, denial(cluster, node));
     } catch (JsonProcessingException other) {
       return PatroniCluster.unresponsive("the response is not from Patroni: " + shortened(body));
     }
@@ -172,7 +193,7 @@ public final class PatroniRestClient implements PatroniClient {
   @Override
   public Map<String, Object> config(Cluster cluster) throws InterruptedException {
     if (send(cluster, primaryFirst(cluster), "GET", CONFIG, null, QUESTION)
-            instanceof Answered(int status, String body)
+            instanceof Answered(Node _, int status, String body)
         && status == OK) {
       try {
         return json.readValue(body, new TypeReference<Map<String, Object>>() {});
@@ -288,6 +309,15 @@ public final class PatroniRestClient implements PatroniClient {
     if (refused.isPresent()) {
       return new NoResponse(false, refused.get());
     }
+    HttpClient client;
+    try {
+      client = clients.get(api.tls());
+    } catch (IOException unusable) {
+      return new NoResponse(false, "cannot set up TLS; " + unusable.getMessage());
+    }
+    // A server that rejects a client certificate may just close the connection.
+    String hint =
+        api.tls() ? "; if Patroni has verify_client set, check " + CERTIFICATE_SETTINGS : "";
     try {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(api.of(node, path))
@@ -302,27 +332,26 @@ public final class PatroniRestClient implements PatroniClient {
         authorization(api).ifPresent(it -> request.header("Authorization", it));
       }
       HttpResponse<String> answer =
-          client()
-              .send(
-                  request.build(),
-                  BodyHandlers.limiting(
-                      BodyHandlers.ofString(StandardCharsets.UTF_8), LONGEST_ANSWER));
-      return new Answered(answer.statusCode(), answer.body());
+          client.send(
+              request.build(),
+              BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), LONGEST_ANSWER));
+      return new Answered(node, answer.statusCode(), answer.body());
     } catch (IllegalArgumentException unfit) {
       return new NoResponse(
           false, "no request can be made to " + node.address().host() + ": " + unfit.getMessage());
-    } catch (HttpConnectTimeoutException | ConnectException nobody) {
+    } catch (HttpConnectTimeoutException | ConnectException unreachable) {
       return new NoResponse(false, "cannot connect to " + api.of(node, ""));
-    } catch (SSLException untrusted) {
+    } catch (SSLException error) {
       return new NoResponse(
-          false,
-          "its certificate is not trusted, or it does not use TLS (set the CA in"
-              + " FAILOVER_NODES_CA_FILE): "
-              + untrusted.getMessage());
+          !(error instanceof SSLHandshakeException),
+          "TLS failed: "
+              + error.getMessage()
+              + "; check that Patroni uses TLS and that its CA is in FAILOVER_NODES_CA_FILE"
+              + hint);
     } catch (HttpTimeoutException slow) {
       return new NoResponse(true, "no response within " + patience.toSeconds() + " s");
     } catch (IOException broken) {
-      return new NoResponse(true, "the connection failed: " + broken.getMessage());
+      return new NoResponse(true, "the connection failed: " + broken.getMessage() + hint);
     }
   }
 
@@ -336,35 +365,6 @@ public final class PatroniRestClient implements PatroniClient {
         "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Created lazily, because most installations do not use Patroni. */
-  private synchronized HttpClient client() throws IOException {
-    HttpClient known = client;
-    if (known == null) {
-      known =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(CONNECT)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .proxy(HttpClient.Builder.NO_PROXY)
-              .sslContext(trusting())
-              .build();
-      client = known;
-    }
-    return known;
-  }
-
-  /** Certificates are always verified, because requests carry a password. */
-  private SSLContext trusting() throws IOException {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          null, TrustedCertificates.of(inventory.tls().authorities()).getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException unusable) {
-      throw new IOException("cannot load the CA certificates in FAILOVER_NODES_CA_FILE", unusable);
-    }
-  }
-
   /** Patroni's own messages are plain text. Other responses are reduced to their status. */
   private static String describe(Answered answered) {
     String said = answered.body().strip();
@@ -372,9 +372,16 @@ public final class PatroniRestClient implements PatroniClient {
         said.isEmpty() || said.startsWith("<") || said.startsWith("{")
             ? "HTTP status " + answered.status()
             : shortened(said);
-    return answered.status() == UNAUTHORIZED
-        ? words + "; a user name and password are required: https://user:password@{host}:8008"
-        : words;
+    return switch (answered.status()) {
+      case UNAUTHORIZED ->
+          words + "; a user name and password are required: https://user:password@{host}:8008";
+      case FORBIDDEN ->
+          words
+              + (words.contains("certificate")
+                  ? "; set " + CERTIFICATE_SETTINGS
+                  : "; add this instance to Patroni's restapi.allowlist");
+      default -> words;
+    };
   }
 
   private static String shortened(String text) {

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -39,7 +40,8 @@ class PatroniRestClientTest implements Inventory {
           false,
           List.of(
               new Member("n1", "leader", "running", null, false),
-              new Member("n2", "replica", "streaming", null, false)),
+              new Member("n2", "replica", "streaming", null, false),
+              new Member("n3", "replica", "streaming", null, false)),
           null);
 
   private final StandInPatroni patroni = new StandInPatroni("127.0.0.2", 0);
@@ -47,7 +49,7 @@ class PatroniRestClientTest implements Inventory {
   private @Nullable PatroniApi api =
       new PatroniApi(false, patroni.port(), "op", null)
           .withSecret(PatroniApi.secret(List.of("127.0.0.1", "127.0.0.2", "127.0.0.3"), "s:t"));
-  private final PatroniRestClient rest = new PatroniRestClient(this);
+  private final PatroniRestClient rest = new PatroniRestClient(this, PatroniClientCertificate.NONE);
 
   PatroniRestClientTest() throws IOException {}
 
@@ -84,6 +86,7 @@ class PatroniRestClientTest implements Inventory {
 
     assertThat(said.silence()).isNull();
     assertThat(said.paused()).isTrue();
+    assertThat(patroni.asked).as("access is not tested without TLS").isEmpty();
     assertThat(said.leader()).map(Member::name).contains("n1");
     assertThat(said.member(cluster.nodes().getLast()))
         .contains(

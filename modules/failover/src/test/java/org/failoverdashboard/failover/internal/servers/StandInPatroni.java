@@ -2,16 +2,22 @@ package org.failoverdashboard.failover.internal.servers;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Answers as Patroni's documentation says ("Patroni REST API"), in the words of its {@code
- * patroni/api.py}; whoever changes something has to sign in.
+ * A stand-in for Patroni's REST API, with the access checks and messages of {@code patroni/api.py}.
  */
 final class StandInPatroni implements AutoCloseable {
   /** Of user {@code op} with the password {@code s:t}. */
@@ -28,9 +34,40 @@ final class StandInPatroni implements AutoCloseable {
   String words = "Successfully switched over to \"n2\"";
 
   StandInPatroni(String host, int port) throws IOException {
-    server = HttpServer.create(new InetSocketAddress(host, port), 0);
+    this(HttpServer.create(new InetSocketAddress(host, port), 0));
+  }
+
+  private StandInPatroni(HttpServer server) {
+    this.server = server;
     server.createContext("/", this::answer);
     server.start();
+  }
+
+  /** Starts one with {@code verify_client} set to {@code required} or {@code optional}. */
+  static StandInPatroni verifyingClients(SSLContext context, boolean required) throws IOException {
+    HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(context) {
+          @Override
+          public void configure(HttpsParameters connection) {
+            SSLParameters parameters = context.getDefaultSSLParameters();
+            if (required) {
+              parameters.setNeedClientAuth(true);
+            } else {
+              parameters.setWantClientAuth(true);
+            }
+            connection.setSSLParameters(parameters);
+          }
+        });
+    return new StandInPatroni(server);
+  }
+
+  private static boolean hasCertificate(HttpsExchange request) {
+    try {
+      return request.getSSLSession().getPeerCertificates().length > 0;
+    } catch (SSLPeerUnverifiedException none) {
+      return false;
+    }
   }
 
   int port() {
@@ -48,10 +85,14 @@ final class StandInPatroni implements AutoCloseable {
       send(request, 200, CLUSTER);
     } else if (request.getRequestMethod().equals("GET")) {
       send(request, 200, "{\"ttl\": 30}");
+    } else if (request instanceof HttpsExchange tls && !hasCertificate(tls)) {
+      send(request, 403, "client certificate required");
     } else if (authorization == null) {
       send(request, 401, "no auth header received");
     } else if (!authorization.equals(BASIC)) {
       send(request, 401, "not authenticated");
+    } else if (body.equals("{}")) {
+      send(request, 400, "<html>Bad Request</html>");
     } else {
       send(request, status, path.equals("/config") ? "{\"ttl\": 30}" : words);
     }
