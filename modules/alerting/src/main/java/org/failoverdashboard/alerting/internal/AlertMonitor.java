@@ -24,6 +24,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RunningInstance;
@@ -38,6 +39,7 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -175,7 +177,9 @@ public class AlertMonitor {
                 new ClusterAlertFacts(
                     view,
                     readiness.latest(view.id()).orElse(null),
-                    byCluster.getOrDefault(view.name(), List.of()),
+                    isRestartingPrimary(view.id())
+                        ? List.of()
+                        : byCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : usual.get(view.primary()),
                     watches.commitTime(view.id(), time.nanoTime()).orElse(null)))
             .toList(),
@@ -187,5 +191,14 @@ public class AlertMonitor {
         approvalService.waiting(),
         AlertFacts.calledOff(switchoverScheduler.all(), time.now()),
         moving.closed());
+  }
+
+  /** A requested restart in place is no failure. The job releases a primary that stays down. */
+  private boolean isRestartingPrimary(ClusterId cluster) {
+    return watches
+        .cluster(cluster)
+        .flatMap(it -> it.observations().primary())
+        .filter(it -> MaintenanceJob.holds(it.node()))
+        .isPresent();
   }
 }
