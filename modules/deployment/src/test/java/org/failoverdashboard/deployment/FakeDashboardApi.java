@@ -57,7 +57,11 @@ final class FakeDashboardApi implements AutoCloseable {
     status = STATUS.formatted(CLUSTER, term, "null", '"' + node + '"', "DOWN");
   }
 
-  @Override
+  void becomeStandbyCluster(long term) {
+status = STATUS.formatted(CLUSTER, term, "null,\"diagnosis\":{\"kind\":\"FOLLOWING\"}", "\"billing-fra\"", "STREAMING");
+}
+
+@Override
   public void close() {
     server.stop(0);
   }

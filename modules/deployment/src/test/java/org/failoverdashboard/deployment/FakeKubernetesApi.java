@@ -39,7 +39,9 @@ final class FakeKubernetesApi implements AutoCloseable {
     return objects.getOrDefault(path, JSON.missingNode());
   }
 
-  @Override
+  synchronized void remove(String path) { objects.remove(path); }
+
+@Override
   public void close() {
     server.stop(0);
   }
@@ -84,6 +86,10 @@ final class FakeKubernetesApi implements AutoCloseable {
 
   private int keep(String path, JsonNode sent, int status) {
     Manifests.check(sent);
+if (sent.path("kind").asText().equals("Service")) {
+// The default of a single-stack cluster.
+sent.withObject("spec").withArray("ipFamilies").add("IPv4");
+}
     ((ObjectNode) sent).withObject("metadata").put("resourceVersion", Integer.toString(++version));
     objects.put(path, sent);
     return status;

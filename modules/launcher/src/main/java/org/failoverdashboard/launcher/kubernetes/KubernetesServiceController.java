@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.kubernetes;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,26 +30,33 @@ import org.failoverdashboard.launcher.LauncherException;
 public final class KubernetesServiceController {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  /** Endpoints are checked again after this many rounds, in case they were deleted. */
+  /** Services and endpoints are checked again after this many rounds, in case they were deleted. */
   private static final int ROUNDS = 60;
 
   /** The pod's service account credentials (kubernetes.io, "Service Accounts"). */
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
-  private final BearerRestClient program;
+  private final BearerRestClient dashboard;
   private final BearerRestClient kubernetes;
   private final String namespace;
-  private final Map<String, PrimaryEndpoint> written = new HashMap<>();
+  
+/** The last route that was checked against Kubernetes, by cluster name. */
+private final Map<String, Route> checked = new HashMap<>();
+
+private long round;
+
+/** Where a cluster's clients belong. It has no addresses if the cluster accepts no writes. */
+private record Route(String id, long term, String node, Set<InetAddress> addresses, int port) {}
 
   /**
-   * @param program the URL of a Failover Dashboard instance
+   * @param dashboard the URL of a Failover Dashboard instance
    * @param key a file with an API key that can view the clusters
    * @param kubernetes the URL of the Kubernetes API
    * @param account the service account directory with token, ca.crt and namespace
    */
-  public KubernetesServiceController(URI program, Path key, URI kubernetes, Path account)
+  public KubernetesServiceController(URI dashboard, Path key, URI kubernetes, Path account)
       throws IOException {
-    this.program = new BearerRestClient(program, key, Optional.empty());
+    this.dashboard = new BearerRestClient(dashboard, key, Optional.empty());
     this.kubernetes =
         new BearerRestClient(
             kubernetes,
@@ -85,14 +93,12 @@ public final class KubernetesServiceController {
 
   private void runForever(CommandContext commandContext) {
     Set<String> before = Set.of();
-    for (int round = 1; true; round++) {
-      Set<String> news = new HashSet<>(reconcile());
+    while (true) {
+      Set<String> messages = new HashSet<>(reconcile());
       Set<String> told = before;
-      news.stream().filter(each -> !told.contains(each)).forEach(commandContext.console()::print);
-      before = news;
-      if (round % ROUNDS == 0) {
-        written.clear();
-      }
+      messages.stream().filter(each -> !told.contains(each)).forEach(commandContext.console()::print);
+      before = messages;
+      
       commandContext.pause(ROUND);
     }
   }
@@ -103,7 +109,8 @@ public final class KubernetesServiceController {
    * @return a message for each change or failure
    */
   public List<String> reconcile() {
-    List<String> news = new ArrayList<>();
+    if (++round % ROUNDS == 0) { checked.clear(); }
+List<String> messages = new ArrayList<>();
     try {
       Map<String, JsonNode> declared = new HashMap<>();
       for (JsonNode cluster : fetchClusters("/api/v1/inventory")) {
@@ -111,16 +118,20 @@ public final class KubernetesServiceController {
       }
       for (JsonNode cluster : fetchClusters("/api/v1/status")) {
         String name = cluster.path("name").asText();
-        for (JsonNode node : declared.getOrDefault(name, cluster.path("none"))) {
-          if (node.path("name").equals(cluster.path("primary")) && acceptsWrites(cluster)) {
-            route(cluster, node, news);
-          }
-        }
+        try {
+Route route = route(cluster, declared.getOrDefault(name, cluster.path("none"))).orElse(null);
+if (route != null && !route.equals(checked.get(name))
+ && (route.addresses().isEmpty() ? withdraw(name, route, messages) : apply(name, route, messages))) {
+checked.put(name, route);
+}
+} catch (IOException refused) {
+messages.add("Could not update the Service of %s: %s".formatted(name, refused));
+}
       }
     } catch (IOException away) {
-      news.add("Cannot get the current primaries from Failover Dashboard: " + away);
+      messages.add("Cannot get the current primaries from Failover Dashboard: " + away);
     }
-    return news;
+    return messages;
   }
 
   /**
@@ -142,52 +153,76 @@ public final class KubernetesServiceController {
   }
 
   private JsonNode fetchClusters(String path) throws IOException {
-    return program
+    return dashboard
         .get(path)
         .orElseThrow(() -> new IOException(path + " was not found"))
         .path("clusters");
   }
 
-  private void route(JsonNode seen, JsonNode node, List<String> news) {
-    String cluster = seen.path("name").asText();
-    try {
-      PrimaryEndpoint primaryEndpoint =
-          new PrimaryEndpoint(
-              cluster,
-              seen.path("id").asText(),
-              seen.path("term").asLong(),
-              node.path("name").asText(),
-              address(node.path("host").asText()),
-              node.path("port").asInt(PrimaryEndpoint.POSTGRES));
-      if (primaryEndpoint.equals(written.get(cluster))) {
-        return;
-      }
-      Optional<JsonNode> slice = kubernetes.get(slices() + "/" + primaryEndpoint.service());
-      if (slice.isPresent() && primaryEndpoint.needsNoChangeOf(slice.get())) {
-        written.put(cluster, primaryEndpoint);
-      } else if (write(primaryEndpoint, slice)) {
-        written.put(cluster, primaryEndpoint);
-        news.add(primaryEndpoint.toString());
-      }
-    } catch (IOException refused) {
-      news.add("Could not update the Service of %s: %s".formatted(cluster, refused));
-    }
-  }
+  /** Returns empty while the primary is unknown, which leaves the Service unchanged. */
+private static Optional<Route> route(JsonNode cluster, JsonNode nodes) throws IOException {
+String id = cluster.path("id").asText();
+long term = cluster.path("term").asLong();
+if (cluster.at("/diagnosis/kind").asText().equals("FOLLOWING")) {
+return Optional.of(new Route(id, term, "", Set.of(), 0));
+}
+for (JsonNode node : nodes) {
+if (node.path("name").equals(cluster.path("primary")) && acceptsWrites(cluster)) {
+return Optional.of(new Route(id, term, node.path("name").asText(), Set.copyOf(List.of(InetAddress.getAllByName(node.path("host").asText()))), node.path("port").asInt(PrimaryEndpoint.POSTGRES)));
+}
+}
+return Optional.empty();
+}
 
-  /** Picks the lowest address, so that all instances choose the same one. */
-  private static InetAddress address(String host) throws IOException {
-    return Stream.of(InetAddress.getAllByName(host))
-        .min(Comparator.comparing(InetAddress::getHostAddress))
-        .orElseThrow();
-  }
+/** Stops routing to a standby cluster. Returns false if that must be retried. */
+private boolean withdraw(String cluster, Route route, List<String> messages) throws IOException {
+String name = PrimaryService.name(cluster);
+String path = slices() + "/" + name;
+Optional<ObjectNode> next = kubernetes.get(path).flatMap(slice -> PrimaryEndpoint.withdrawn(slice, route.id(), route.term()));
+if (next.isPresent()) {
+if (!kubernetes.change("PUT", path, next.get())) { return false; }
+messages.add("%s has no ready endpoint, because %s is a standby cluster".formatted(name, cluster));
+}
+return true;
+}
 
-  /** Returns false if the write must be retried in the next round. */
+/** Routes the Service to the primary. Returns false if that must be retried. */
+private boolean apply(String cluster, Route route, List<String> messages) throws IOException {
+String name = PrimaryService.name(cluster);
+JsonNode service = getOrCreateService(name);
+Optional<JsonNode> slice = kubernetes.get(slices() + "/" + name);
+Optional<JsonNode> ours = slice.filter(PrimaryEndpoint::isManaged);
+Optional<String> conflict = PrimaryService.conflict(service, ours.isPresent());
+if (conflict.isPresent()) {
+messages.add(conflict.get());
+// A slice that is no longer updated would route to a former primary after a failover.
+return ours.isEmpty() || kubernetes.change("DELETE", slices() + "/" + name, PrimaryEndpoint.removalOf(ours.get()));
+}
+InetAddress address = PrimaryService.choose(service, route.addresses());
+PrimaryEndpoint endpoint = new PrimaryEndpoint(cluster, route.id(), route.term(), route.node(), address, route.port());
+boolean outdated = slice.filter(endpoint::needsNoChangeOf).isEmpty();
+// Even an unusable address is written, because it replaces that of the former primary.
+if (outdated && !write(endpoint, slice)) { return false; }
+if (!PrimaryService.supports(service, address)) {
+messages.add("%s cannot route to %s, which has only an %s address. Add that family to the Service's ipFamilies, or change the node's host.".formatted(name, route.node(), PrimaryService.family(address)));
+} else if (outdated) { messages.add(endpoint.toString()); }
+return true;
+}
+
+private JsonNode getOrCreateService(String name) throws IOException {
+String services = "/api/v1/namespaces/" + namespace + "/services";
+Optional<JsonNode> service = kubernetes.get(services + "/" + name);
+if (service.isEmpty()) {
+kubernetes.change("POST", services, PrimaryService.create(name));
+service = kubernetes.get(services + "/" + name);
+}
+return service.orElseThrow(() -> new IOException(name + " was deleted after its creation"));
+}
+
+/** Returns false if the write must be retried in the next round. */
   private boolean write(PrimaryEndpoint primaryEndpoint, Optional<JsonNode> slice)
       throws IOException {
-    String services = "/api/v1/namespaces/" + namespace + "/services";
-    if (kubernetes.get(services + "/" + primaryEndpoint.service()).isEmpty()) {
-      kubernetes.change("POST", services, primaryEndpoint.newService());
-    }
+    
     if (slice.isEmpty()) {
       return kubernetes.change("POST", slices(), primaryEndpoint.newSlice());
     }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.kubernetes;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,32 +24,24 @@ record PrimaryEndpoint(
   private static final String CLUSTER = "failover-dashboard/cluster";
   private static final String TERM = "failover-dashboard/term";
   private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
-  static final int POSTGRES = 5432;
+  private static final String READY = "/endpoints/0/conditions/ready";
+static final int POSTGRES = 5432;
 
   /** The EndpointSlice fields that affect clients. */
   private static final List<String> NOTICED =
-      List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port");
+      List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port", READY);
 
-  /** Adds a prefix, because a Service name must start with a letter. */
-  String service() {
-    return "postgres-" + cluster;
-  }
+  String service() { return PrimaryService.name(cluster); }
 
-  ObjectNode newService() {
-    ObjectNode service = object("v1", "Service");
-    service.withObject("spec").withArray("ports").add(port(POSTGRES));
-    return service;
-  }
-
-  ObjectNode newSlice() {
-    ObjectNode slice = object("discovery.k8s.io/v1", "EndpointSlice");
-    ObjectNode metadata = slice.withObject("metadata");
+ObjectNode newSlice() {
+ObjectNode slice = JSON.createObjectNode().put("apiVersion", "discovery.k8s.io/v1").put("kind", "EndpointSlice");
+ObjectNode metadata = slice.withObject("metadata").put("name", service());
     metadata
         .withObject("labels")
         .put("kubernetes.io/service-name", service())
         .put("endpointslice.kubernetes.io/managed-by", "failover-dashboard");
     metadata.withObject("annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
-    slice.put("addressType", address instanceof Inet6Address ? "IPv6" : "IPv4");
+    slice.put("addressType", PrimaryService.family(address));
     slice.withArray("ports").add(port(port));
     ObjectNode endpoint = slice.withArray("endpoints").addObject();
     endpoint.withArray("addresses").add(canonicalAddress());
@@ -73,19 +66,35 @@ record PrimaryEndpoint(
 
   /** Whether the slice already routes to this primary or to a newer one. */
   boolean needsNoChangeOf(JsonNode slice) {
-    JsonNode written = slice.path("metadata").path("annotations");
-    int later = written.path(CLUSTER).asText().compareTo(id);
-    if (later == 0) {
-      later = Long.compare(written.path(TERM).asLong(), term);
-    }
-    ObjectNode ours = newSlice();
+    int later = compare(slice, id, term);
+ObjectNode ours = newSlice();
     return later > 0
         || later == 0
             && NOTICED.stream()
                 .allMatch(place -> slice.at(place).asText().equals(ours.at(place).asText()));
   }
 
-  /** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
+  /** Positive if the slice was written for a later term or a later cluster of the same name. */
+private static int compare(JsonNode slice, String id, long term) {
+JsonNode written = slice.path("metadata").path("annotations");
+int later = written.path(CLUSTER).asText().compareTo(id);
+return later != 0 ? later : Long.compare(written.path(TERM).asLong(), term);
+}
+
+static boolean isManaged(JsonNode slice) {
+return slice.path("metadata").path("annotations").has(CLUSTER);
+}
+
+/** Returns a copy that receives no traffic; empty unless the slice is ours and from an earlier term. */
+static Optional<ObjectNode> withdrawn(JsonNode slice, String id, long term) {
+if (!isManaged(slice) || compare(slice, id, term) >= 0) { return Optional.empty(); }
+ObjectNode next = slice.deepCopy();
+next.withObject("/metadata/annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
+next.path("endpoints").forEach(endpoint -> endpoint.withObject("conditions").put("ready", false));
+return Optional.of(next);
+}
+
+/** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
   ObjectNode sliceAfter(JsonNode slice) {
     ObjectNode next = newSlice();
     next.withObject("metadata").put("resourceVersion", version(slice));
@@ -109,15 +118,11 @@ record PrimaryEndpoint(
     return slice.path("metadata").path("resourceVersion").asText();
   }
 
-  private static ObjectNode port(int number) {
+  static ObjectNode port(int number) {
     return JSON.createObjectNode().put("name", "postgres").put("port", number);
   }
 
-  private ObjectNode object(String version, String kind) {
-    ObjectNode object = JSON.createObjectNode().put("apiVersion", version).put("kind", kind);
-    object.withObject("metadata").put("name", service());
-    return object;
-  }
+  
 
   @Override
   public String toString() {
