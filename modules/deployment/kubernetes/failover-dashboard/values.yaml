@@ -80,6 +80,17 @@ primaries:
     limits:
       memory: 256Mi
 
+# Forwards switchovers to CloudNativePG (docs/operations/cloudnativepg.md).
+cloudnativepg:
+  # The namespaces of this Kubernetes cluster in which switchovers are allowed.
+  namespaces: []
+  # Also allows switchovers to replica clusters, which needs the permission to change a Cluster's spec.
+  replicaClusters: false
+  # The name of this Kubernetes cluster in the inventory.
+  connection: local
+  # Other Kubernetes clusters: a connection name, and an existing Secret with the keys server, token and ca.crt.
+  connectionSecrets: {}
+
 # For the Prometheus Operator. Labels are those that your Prometheus selects by.
 serviceMonitor:
   enabled: false

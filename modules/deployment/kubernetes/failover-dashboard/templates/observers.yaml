@@ -1,3 +1,4 @@
+{{- $cnpg := .Values.cloudnativepg | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -20,7 +21,7 @@ spec:
         {{- include "labels" . | nindent 8 }}
     spec:
       automountServiceAccountToken: false
-      {{- if (.Values.primaries).keySecret }}
+      {{- if or (.Values.primaries).keySecret $cnpg.namespaces }}
       serviceAccountName: {{ .Release.Name }}-primaries
       {{- end }}
       # Service links would add variables such as FAILOVER_PORT, which are not settings.
@@ -76,6 +77,10 @@ spec:
             {{- if .Values.nodePasswordsSecret }}
             - name: FAILOVER_SECRETS_DIRECTORY
               value: /etc/failover/node-passwords
+            {{- end }}
+            {{- if or $cnpg.namespaces $cnpg.connectionSecrets }}
+            - name: FAILOVER_KUBERNETES_DIRECTORY
+              value: /etc/failover/kubernetes
             {{- end }}
             {{- if and .Values.ingress.enabled (not (hasKey .Values.settings "FAILOVER_PUBLIC_URL")) }}
             - name: FAILOVER_PUBLIC_URL
@@ -133,14 +138,23 @@ spec:
               mountPath: /etc/failover/node-passwords
               readOnly: true
             {{- end }}
+            {{- if $cnpg.namespaces }}
+            - name: connection
+              mountPath: /etc/failover/kubernetes/{{ $cnpg.connection | default "local" }}
+              readOnly: true
+            {{- end }}
+            {{- range $name, $secret := $cnpg.connectionSecrets }}
+            - name: connection-{{ $name }}
+              mountPath: /etc/failover/kubernetes/{{ $name }}
+              readOnly: true
+            {{- end }}
             {{- if .Values.caConfigMap }}
             - name: ca
               mountPath: /etc/failover/ca
               readOnly: true
             {{- end }}
         {{- if (.Values.primaries).keySecret }}
-        # Runs in every pod, because a single copy could fail together with a primary. Only this container has an API
-        # token.
+        # Runs in every pod, because a single copy could fail together with a primary.
         - name: primaries
           image: {{ include "image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -179,6 +193,23 @@ spec:
         - name: node-passwords
           secret:
             secretName: {{ . }}
+        {{- end }}
+        {{- if $cnpg.namespaces }}
+        - name: connection
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 3607
+              - configMap:
+                  name: kube-root-ca.crt
+              - configMap:
+                  name: {{ .Release.Name }}-cloudnativepg
+        {{- end }}
+        {{- range $name, $secret := $cnpg.connectionSecrets }}
+        - name: connection-{{ $name }}
+          secret:
+            secretName: {{ $secret }}
         {{- end }}
         {{- with .Values.caConfigMap }}
         - name: ca

@@ -1,5 +1,5 @@
-{{- if (.Values.primaries).keySecret }}
-# Permissions of the sidecar that routes each database Service to its primary.
+{{- if or (.Values.primaries).keySecret (.Values.cloudnativepg).namespaces }}
+# A pod has one service account, so the instance and its sidecar share this one.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -7,7 +7,10 @@ metadata:
   labels:
     {{- include "labels" . | nindent 4 }}
 automountServiceAccountToken: false
+{{- end }}
+{{- if (.Values.primaries).keySecret }}
 ---
+# Permissions of the sidecar that routes each database Service to its primary.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -110,8 +110,8 @@ function actions(cluster) {
 }
 
 const tells = () => latest;
-/** Patroni can have a standby cluster take over: which one is this one's, the dry run says. */
-const elsewhere = () => (declared?.patroni ? fleet.filter((other) => other.name !== name && standsBy(other) && mayAct(other.name)).map((other) => other.name) : []);
+/** Lists the standby clusters that could take over. The dry run shows whether one belongs to this cluster. */
+const elsewhere = () => (declared?.patroni || declared?.cloudnativepg ? fleet.filter((other) => other.name !== name && standsBy(other) && mayAct(other.name)).map((other) => other.name) : []);
 const standsBy = ({ nodes: all }) => all.some(({ state }) => state === "STREAMING") && !all.some(({ state }) => WRITERS.has(state));
 /** One for each thing that can be done. */
 const dialogs = {

@@ -37,7 +37,7 @@ export class Pause extends Reasoned {
     const { fields, until } = cluster.paused ? {} : ending(this, "pause");
     return {
       fields, body: { until }, does, title: `${does}: ${cluster.name}`, rest: `${clusterRest(cluster)}/${cluster.paused ? "resume" : "pause"}`,
-      means: cluster.paused && cluster.diagnosis?.kind === "PRIMARY_DEAD" ? "The primary is down. Resuming starts a failover immediately if the policy allows it. Check the possible data loss on this page first." : cluster.paused ? "Automatic actions resume according to the policy. If Patroni manages the cluster, Patroni is resumed too." : "Monitoring continues, but the primary cannot be replaced, automatically or manually, until you resume. If Patroni manages the cluster, Patroni is paused too.",
+      means: cluster.paused && cluster.diagnosis?.kind === "PRIMARY_DEAD" ? "The primary is down. Resuming starts a failover immediately if the policy allows it. Check the possible data loss on this page first." : cluster.paused ? "Automatic actions resume according to the policy. If Patroni manages the cluster, Patroni is resumed too." : "Monitoring continues, but the primary cannot be replaced, automatically or manually, until you resume. If Patroni manages the cluster, Patroni is paused too. CloudNativePG is not paused.",
     };
   }
 }

@@ -40,7 +40,7 @@ const DIALOGS = {
   "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
 };
 /** Findings that are fixed in the inventory. */
-const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "patroni-denied", "other-nodes", "too-few-nodes"]);
+const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes"]);
 
 /** Returns a link to the fix; false if there is none or the user lacks the permission. */
 function help({ check, node }, cluster, forms) {

@@ -42,6 +42,8 @@ final class ChartTest {
           Map.entry("networkPolicy.from[0].namespaceSelector.matchLabels.team", "operations"),
           Map.entry("networkPolicy.egress[0].ports[0].port", "5432"),
           Map.entry("primaries.keySecret", "viewer"),
+          Map.entry("cloudnativepg.namespaces[0]", "databases"),
+          Map.entry("cloudnativepg.connectionSecrets.us", "kubernetes-us"),
           Map.entry("serviceMonitor.enabled", "true"),
           Map.entry("serviceMonitor.labels.release", "prometheus"),
           Map.entry("prometheusRule.enabled", "true"),
@@ -61,7 +63,7 @@ final class ChartTest {
     List<JsonNode> all = Manifests.parse(template(ALL));
 
     assertThat(usual).hasSize(5).allSatisfy(Manifests::check);
-    assertThat(all).hasSize(12).allSatisfy(Manifests::check);
+    assertThat(all).hasSize(15).allSatisfy(Manifests::check);
   }
 
   @Test
@@ -113,7 +115,28 @@ final class ChartTest {
   /** {@code helm upgrade --reuse-values} knows no value that is newer than the release. */
   @Test
   void aReleaseOfAnEarlierChartCanBeUpgradedWithItsValues() throws IOException {
-    assertThat(template(Map.of("primaries", "null"))).isEqualTo(template(Map.of()));
+    assertThat(template(Map.of("primaries", "null", "cloudnativepg", "null")))
+        .isEqualTo(template(Map.of()));
+  }
+
+  @Test
+  void cloudNativePgSpecIsWritableOnlyOnRequest() throws IOException {
+    String namespace = "cloudnativepg.namespaces[0]";
+    List<JsonNode> usual = Manifests.parse(template(Map.of(namespace, "databases")));
+    assertThat(Manifests.find(usual, "Role").at("/rules/0/verbs")).hasToString("[\"get\"]");
+    assertThat(Manifests.find(usual, "RoleBinding").at("/subjects/0/name"))
+        .isEqualTo(Manifests.find(usual, "ServiceAccount").at("/metadata/name"))
+        .isEqualTo(
+            Manifests.find(usual, "StatefulSet").at("/spec/template/spec/serviceAccountName"));
+
+    List<JsonNode> all =
+        Manifests.parse(
+            template(Map.of(namespace, "databases", "cloudnativepg.replicaClusters", "true")));
+    String manual =
+        Files.readString(KUBERNETES.resolve("../../../docs/operations/cloudnativepg.md"));
+    JsonNode documented =
+        Manifests.parse(manual.split("```yaml", 2)[1].split("```", 2)[0]).getFirst();
+    assertThat(Manifests.find(all, "Role").path("rules")).isEqualTo(documented.path("rules"));
   }
 
   /** The Prometheus Operator calls a job like the service, whatever that is called. */

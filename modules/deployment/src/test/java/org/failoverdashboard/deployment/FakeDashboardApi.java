@@ -58,10 +58,16 @@ final class FakeDashboardApi implements AutoCloseable {
   }
 
   void becomeStandbyCluster(long term) {
-status = STATUS.formatted(CLUSTER, term, "null,\"diagnosis\":{\"kind\":\"FOLLOWING\"}", "\"billing-fra\"", "STREAMING");
-}
+    status =
+        STATUS.formatted(
+            CLUSTER,
+            term,
+            "null,\"diagnosis\":{\"kind\":\"FOLLOWING\"}",
+            "\"billing-fra\"",
+            "STREAMING");
+  }
 
-@Override
+  @Override
   public void close() {
     server.stop(0);
   }

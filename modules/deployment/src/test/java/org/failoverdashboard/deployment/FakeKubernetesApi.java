@@ -39,9 +39,11 @@ final class FakeKubernetesApi implements AutoCloseable {
     return objects.getOrDefault(path, JSON.missingNode());
   }
 
-  synchronized void remove(String path) { objects.remove(path); }
+  synchronized void remove(String path) {
+    objects.remove(path);
+  }
 
-@Override
+  @Override
   public void close() {
     server.stop(0);
   }
@@ -86,10 +88,10 @@ final class FakeKubernetesApi implements AutoCloseable {
 
   private int keep(String path, JsonNode sent, int status) {
     Manifests.check(sent);
-if (sent.path("kind").asText().equals("Service")) {
-// The default of a single-stack cluster.
-sent.withObject("spec").withArray("ipFamilies").add("IPv4");
-}
+    if (sent.path("kind").asText().equals("Service")) {
+      // The default of a single-stack cluster.
+      sent.withObject("spec").withArray("ipFamilies").add("IPv4");
+    }
     ((ObjectNode) sent).withObject("metadata").put("resourceVersion", Integer.toString(++version));
     objects.put(path, sent);
     return status;

@@ -95,19 +95,28 @@ final class KubernetesIT {
       assertThat(leadsTo(program, serviceController, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
       assertThat(leadsTo(program, serviceController, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
       assertThat(leadsTo(program, services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
-      
-run("kubectl -n failover delete service postgres-billing");
-assertThat(leadsTo(program, services(program), 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
 
-program.becomeStandbyCluster(3);
-assertThat(serviceController.reconcile()).singleElement().asString().contains("no ready endpoint");
+      run("kubectl -n failover delete service postgres-billing");
+      assertThat(leadsTo(program, services(program), 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
 
-program.publish(4, "billing-six");
-assertThat(serviceController.reconcile()).isEmpty();
-assertThat(serviceController.reconcile()).singleElement().asString().contains("only an IPv6 address");
+      program.becomeStandbyCluster(3);
+      assertThat(serviceController.reconcile())
+          .singleElement()
+          .asString()
+          .contains("no ready endpoint");
 
-run("kubectl -n failover set selector service postgres-billing app=other");
-assertThat(services(program).reconcile()).singleElement().asString().contains("has a selector");
+      program.publish(4, "billing-six");
+      assertThat(serviceController.reconcile()).isEmpty();
+      assertThat(serviceController.reconcile())
+          .singleElement()
+          .asString()
+          .contains("only an IPv6 address");
+
+      run("kubectl -n failover set selector service postgres-billing app=other");
+      assertThat(services(program).reconcile())
+          .singleElement()
+          .asString()
+          .contains("has a selector");
     }
   }
 
@@ -146,7 +155,6 @@ assertThat(services(program).reconcile()).singleElement().asString().contains("h
         account);
   }
 
-  
   private String leadsTo(
       FakeDashboardApi program,
       KubernetesServiceController serviceController,
@@ -154,8 +162,7 @@ assertThat(services(program).reconcile()).singleElement().asString().contains("h
       String primary)
       throws IOException {
     program.publish(term, primary);
-    assertThat(
-            serviceController.reconcile())
+    assertThat(serviceController.reconcile())
         .allMatch(news -> news.startsWith("postgres-billing routes to " + primary));
     run("kubectl -n failover get service postgres-billing");
     return run(

@@ -18,9 +18,10 @@ final class PrimaryServicesTest {
   private static final String AGAIN = "0199b000-0000-7000-8000-000000000000";
 
   private static final String SERVICE = "/api/v1/namespaces/failover/services/postgres-billing";
-private static final String SLICE = "/apis/discovery.k8s.io/v1/namespaces/failover/endpointslices/postgres-billing";
+  private static final String SLICE =
+      "/apis/discovery.k8s.io/v1/namespaces/failover/endpointslices/postgres-billing";
 
-@TempDir private Path account;
+  @TempDir private Path account;
   private FakeDashboardApi program;
   private FakeKubernetesApi kubernetes;
 
@@ -61,7 +62,10 @@ private static final String SLICE = "/apis/discovery.k8s.io/v1/namespaces/failov
 
     program.publish(8, "billing-six");
     serviceController.reconcile();
-assertThat(serviceController.reconcile()).singleElement().asString().startsWith("postgres-billing cannot route to billing-six, which has only an IPv6");
+    assertThat(serviceController.reconcile())
+        .singleElement()
+        .asString()
+        .startsWith("postgres-billing cannot route to billing-six, which has only an IPv6");
     assertThat(leadsTo()).isEqualTo("2001:db8::4 5432");
   }
 
@@ -116,65 +120,69 @@ assertThat(serviceController.reconcile()).singleElement().asString().startsWith(
     assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
   }
 
-  @Test void recreatesADeletedServiceWithinAMinute() throws IOException {
-KubernetesServiceController controller = services();
-program.publish(7, "billing-fra");
-controller.reconcile();
-kubernetes.remove(SERVICE);
-for (int round = 0; round < 60; round++) { controller.reconcile(); }
-assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
-}
+  @Test
+  void recreatesADeletedServiceWithinAMinute() throws IOException {
+    KubernetesServiceController controller = services();
+    program.publish(7, "billing-fra");
+    controller.reconcile();
+    kubernetes.remove(SERVICE);
+    for (int round = 0; round < 60; round++) {
+      controller.reconcile();
+    }
+    assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
+  }
 
-@Test void leavesAServiceThatHasASelector() throws IOException {
-program.publish(7, "billing-fra");
-services().reconcile();
-kubernetes.object(SERVICE).withObject("/spec/selector").put("app", "other");
-assertThat(services().reconcile()).singleElement().asString().contains("has a selector");
-assertThat(kubernetes.object(SLICE)).isEmpty();
-}
+  @Test
+  void leavesAServiceThatHasASelector() throws IOException {
+    program.publish(7, "billing-fra");
+    services().reconcile();
+    kubernetes.object(SERVICE).withObject("/spec/selector").put("app", "other");
+    assertThat(services().reconcile()).singleElement().asString().contains("has a selector");
+    assertThat(kubernetes.object(SLICE)).isEmpty();
+  }
 
-@Test void usesAnUnlabeledServiceOnlyIfAnEarlierReleaseDid() throws IOException {
-program.publish(7, "billing-fra");
-services().reconcile();
-kubernetes.object(SERVICE).withObject("metadata").remove("labels");
-program.publish(8, "billing-iad");
-services().reconcile();
-assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
+  @Test
+  void usesAnUnlabeledServiceOnlyIfAnEarlierReleaseDid() throws IOException {
+    program.publish(7, "billing-fra");
+    services().reconcile();
+    kubernetes.object(SERVICE).withObject("metadata").remove("labels");
+    program.publish(8, "billing-iad");
+    services().reconcile();
+    assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
 
-kubernetes.remove(SLICE);
-assertThat(services().reconcile()).singleElement().asString().contains("was not created by");
-assertThat(kubernetes.object(SLICE)).isEmpty();
-}
+    kubernetes.remove(SLICE);
+    assertThat(services().reconcile()).singleElement().asString().contains("was not created by");
+    assertThat(kubernetes.object(SLICE)).isEmpty();
+  }
 
-@Test void standbyClusterHasNoReadyEndpoint() throws IOException {
-program.publish(7, "billing-fra");
-assertThat(isReadyAfterReconciling()).isTrue();
-program.becomeStandbyCluster(8);
-assertThat(isReadyAfterReconciling()).isFalse();
-program.publish(7, "billing-fra");
-assertThat(isReadyAfterReconciling()).as("after a stale primary").isFalse();
-program.publish(9, "billing-fra");
-assertThat(isReadyAfterReconciling()).isTrue();
-program.becomeStandbyCluster(8);
-assertThat(isReadyAfterReconciling()).as("after a stale withdrawal").isTrue();
-}
+  @Test
+  void standbyClusterHasNoReadyEndpoint() throws IOException {
+    program.publish(7, "billing-fra");
+    assertThat(isReadyAfterReconciling()).isTrue();
+    program.becomeStandbyCluster(8);
+    assertThat(isReadyAfterReconciling()).isFalse();
+    program.publish(7, "billing-fra");
+    assertThat(isReadyAfterReconciling()).as("after a stale primary").isFalse();
+    program.publish(9, "billing-fra");
+    assertThat(isReadyAfterReconciling()).isTrue();
+    program.becomeStandbyCluster(8);
+    assertThat(isReadyAfterReconciling()).as("after a stale withdrawal").isTrue();
+  }
 
-private boolean isReadyAfterReconciling() throws IOException {
-services().reconcile();
-return kubernetes.object(SLICE).at("/endpoints/0/conditions/ready").asBoolean();
-}
+  private boolean isReadyAfterReconciling() throws IOException {
+    services().reconcile();
+    return kubernetes.object(SLICE).at("/endpoints/0/conditions/ready").asBoolean();
+  }
 
-private KubernetesServiceController services() throws IOException {
+  private KubernetesServiceController services() throws IOException {
     return new KubernetesServiceController(
         program.uri(), account.resolve("token"), kubernetes.uri(), account);
   }
 
   /** As kube-proxy reads it: the Service selects no pods, and its port has the slice's by name. */
   private String leadsTo() {
-    JsonNode service =
-        kubernetes.object(SERVICE).path("spec");
-    JsonNode slice =
-        kubernetes.object(SLICE);
+    JsonNode service = kubernetes.object(SERVICE).path("spec");
+    JsonNode slice = kubernetes.object(SLICE);
     assertThat(service.has("selector")).isFalse();
     assertThat(slice.at("/ports/0/name")).isEqualTo(service.at("/ports/0/name"));
     assertThat(slice.at("/metadata/labels/kubernetes.io~1service-name").asText())

@@ -64,7 +64,7 @@ public class ClusterOperationsResource {
   @Operation(
       summary = "Switch over from a healthy primary to a standby, without data loss",
       description =
-          "The target is a node or, with Patroni, a standby cluster. With dry_run, only"
+          "The target is a node or, with Patroni or CloudNativePG, a standby cluster. With dry_run, only"
               + " the decision is returned. Otherwise the leader instance starts the"
               + " operation within a minute, or it expires. If the policy preserves logical slots"
               + " and one would be lost, it is refused unless override lists logical-slot-loss.")

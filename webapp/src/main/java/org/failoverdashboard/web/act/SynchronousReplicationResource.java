@@ -179,6 +179,11 @@ public class SynchronousReplicationResource {
                 .patroni(cluster.id())
                 .map(it ->
                     "Patroni manages the settings of this cluster. Enable synchronous mode in Patroni."))
+        .or(() ->
+            inventory
+                .cloudNativePg(cluster.id())
+                .map(_ ->
+                    "CloudNativePG manages the settings of this cluster. Set spec.postgresql.synchronous there."))
         .ifPresent(reason -> {
           throw new InventoryConflictException("", reason);
         });

@@ -59,10 +59,16 @@ public class InventoryClusterPage {
     form.fill(withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)));
     form.fill(
         Map.of(
-            "tags", requireNonNullElse(cluster.tags(), List.of()),
-            "patroni", requireNonNullElse(cluster.patroni(), ""),
-            "version", versionedForm.version(),
-            "paused", paused));
+            "tags",
+            requireNonNullElse(cluster.tags(), List.of()),
+            "patroni",
+            requireNonNullElse(cluster.patroni(), ""),
+            "cloudnativepg",
+            requireNonNullElse(cluster.cloudnativepg(), ""),
+            "version",
+            versionedForm.version(),
+            "paused",
+            paused));
   }
 
   /** Shows only overridden delays, so that the others follow a change of profile. */
@@ -100,7 +106,7 @@ public class InventoryClusterPage {
     return Boolean.parseBoolean(form.text("paused"));
   }
 
-  /** Saves the policy, tags and Patroni address. Fails if the cluster was changed meanwhile. */
+  /** Saves the policy, tags and failover manager. Fails if the cluster was changed meanwhile. */
   public void save() {
     inventory.save(
         () -> new InventoryEdit.ReplaceCluster(name, form.version(), described()), false, here());
@@ -113,7 +119,10 @@ public class InventoryClusterPage {
         paused,
         tags(),
         requireNonNullElse(form.text("patroni"), ""),
-        null);
+        null,
+        null,
+        null,
+        requireNonNullElse(form.text("cloudnativepg"), ""));
   }
 
   private @Nullable List<String> tags() {

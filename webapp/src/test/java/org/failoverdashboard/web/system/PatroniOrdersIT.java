@@ -90,6 +90,31 @@ final class PatroniOrdersIT {
   }
 
   @Test
+  void cloudNativePgReplacesPatroni() throws IOException, InterruptedException {
+    String resource = "\"cloudnativepg\": \"local/databases/far\"";
+    assertThat(importFar(resource)).contains("cannot be combined with patroni");
+    assertThat(importFar("\"cloudnativepg\": \"../databases/far\""))
+        .contains("CONNECTION/NAMESPACE/NAME");
+
+    importFar(resource + ", \"patroni\": \"\"");
+    importFar("\"tags\": [\"kubernetes\"]");
+    assertThat(adminRestClient.get("/clusters/far").json().path("cloudnativepg").asText())
+        .isEqualTo("local/databases/far");
+    String dryRun = "{\"reason\": \"to try it\", \"dry_run\": true}";
+    assertThat(adminRestClient.post("/clusters/far/switchover", JSON, dryRun).text())
+        .contains("FAILOVER_KUBERNETES_DIRECTORY is not set");
+
+    importFar("\"cloudnativepg\": \"\"");
+    assertThat(adminRestClient.get("/clusters/far").json().hasNonNull("cloudnativepg")).isFalse();
+  }
+
+  private String importFar(String fields) throws IOException, InterruptedException {
+    return adminRestClient
+        .post("/inventory/import", JSON, "{\"clusters\": [{\"name\": \"far\", " + fields + "}]}")
+        .text();
+  }
+
+  @Test
   void aDryRunAsksWithoutEffect() throws IOException, InterruptedException {
     String order = "{\"reason\": \"to try it\", \"dry_run\": true}";
 

@@ -9,14 +9,21 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a cluster as reported by Patroni's {@code GET /cluster}.
+ * The state of a cluster as reported by its failover manager. Roles and states use the names of
+ * Patroni's {@code GET /cluster}.
  *
  * @param paused whether Patroni is in maintenance mode and does not fail over automatically
  * @param silence why the Patroni API did not respond; null if it did
  * @param denial why the API denies changes from this instance; null if it is not known to
+ * @param topology null unless this is a CloudNativePG cluster in a distributed topology
  */
 public record PatroniCluster(
-    boolean paused, List<Member> members, @Nullable String silence, @Nullable String denial) {
+    boolean paused,
+    List<Member> members,
+    @Nullable String silence,
+    @Nullable String denial,
+    FailoverManager manager,
+    @Nullable ReplicaTopology topology) {
   private static final Set<String> LEADERS = Set.of("leader", "standby_leader");
 
   /**
@@ -76,8 +83,18 @@ public record PatroniCluster(
     this(paused, members, silence, null);
   }
 
+  /** Creates the state of a Patroni cluster. */
+  public PatroniCluster(
+      boolean paused, List<Member> members, @Nullable String silence, @Nullable String denial) {
+    this(paused, members, silence, denial, FailoverManager.PATRONI, null);
+  }
+
   public static PatroniCluster unresponsive(String why) {
-    return new PatroniCluster(false, List.of(), why);
+    return unresponsive(FailoverManager.PATRONI, why);
+  }
+
+  public static PatroniCluster unresponsive(FailoverManager manager, String why) {
+    return new PatroniCluster(false, List.of(), why, null, manager, null);
   }
 
   public Optional<Member> leader() {

@@ -10,6 +10,7 @@ import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -20,8 +21,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
- * Decides whether a main Patroni cluster can switch over to its standby cluster, and checks the
- * progress. Patroni performs the demotion and the promotion.
+ * Decides whether a main cluster can switch over to its standby cluster, and checks the progress.
+ * The failover manager performs the demotion and the promotion.
  */
 public final class ClusterSwitchoverRules {
   /** The rule id of these decisions. */
@@ -30,7 +31,7 @@ public final class ClusterSwitchoverRules {
   /**
    * One of the two clusters.
    *
-   * @param says the state that its Patroni reports
+   * @param says the state that its manager reports
    */
   public record Side(ClusterObservations seen, PatroniCluster says) {
     private String name() {
@@ -45,8 +46,12 @@ public final class ClusterSwitchoverRules {
       return leadingNode().flatMap(node -> seen.node(node.id())).flatMap(NodeObservations::current);
     }
 
-    /** Returns why Patroni cannot change this cluster's role now. */
+    /** Returns why the manager cannot change this cluster's role now. */
     private Optional<String> blocker() {
+      String obstacle = says.silence() != null ? says.silence() : says.denial();
+      if (obstacle != null && says.manager() == FailoverManager.CLOUDNATIVEPG) {
+        return Optional.of(name() + " cannot change its role: " + obstacle);
+      }
       if (says.silence() != null) {
         return Optional.of(
             "the Patroni API of " + name() + " is not responding: " + says.silence());
@@ -75,6 +80,11 @@ public final class ClusterSwitchoverRules {
                 .flatMap(side -> side.blocker().stream())
                 .findFirst()
                 .or(() -> failedPrecondition(main, standby))
+                .or(() ->
+                    says.manager() == FailoverManager.CLOUDNATIVEPG
+                        ? CloudNativePgRules.handoverBlocker(
+                            says.topology(), standby.says().topology())
+                        : Optional.empty())
                 .orElse(null)
             : vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
     String reason =
@@ -99,10 +109,15 @@ public final class ClusterSwitchoverRules {
   }
 
   private static Optional<String> failedPrecondition(Side main, Side standby) {
+    FailoverManager manager = main.says().manager();
+    if (manager != standby.says().manager()) {
+      return Optional.of(
+          "%s is not managed by %s".formatted(standby.name(), manager.displayName()));
+    }
     if (main.says().standbyCluster() || !standby.says().standbyCluster()) {
       return Optional.of(
-          "in Patroni, %s must be a main cluster and %s a standby cluster"
-              .formatted(main.name(), standby.name()));
+          "in %s, %s must be a main cluster and %s a standby cluster"
+              .formatted(manager.displayName(), main.name(), standby.name()));
     }
     ServerState primary = main.leader().filter(state -> !state.inRecovery()).orElse(null);
     ServerState follower = standby.leader().filter(ClusterSwitchoverRules::streams).orElse(null);

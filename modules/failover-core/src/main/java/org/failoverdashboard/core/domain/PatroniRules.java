@@ -8,6 +8,7 @@ import java.util.Set;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
@@ -56,6 +57,9 @@ public final class PatroniRules {
       DecisionOutcome wanted,
       @Nullable NodeId target,
       PatroniCluster patroni) {
+    if (patroni.manager() == FailoverManager.CLOUDNATIVEPG) {
+      return CloudNativePgRules.decide(snapshot, wanted, target, patroni);
+    }
     List<GuardVeto> vetoes = vetoes(snapshot);
     if (!vetoes.isEmpty()) {
       String all = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
@@ -146,14 +150,15 @@ public final class PatroniRules {
                         leader.name())));
   }
 
-  /** Refuses a drill, because Patroni has no operation that switches over and back. */
-  public static Decision drill(DecisionSnapshot snapshot) {
+  /** Refuses a drill, because the manager has no operation that switches over and back. */
+  public static Decision drill(DecisionSnapshot snapshot, FailoverManager manager) {
     return decision(
         snapshot,
-        RULE,
+        manager.id(),
         DecisionOutcome.REFUSE,
-        "drills are not supported for clusters managed by Patroni; switch over, then"
-            + " switch back",
+        "drills are not supported for clusters managed by "
+            + manager.displayName()
+            + "; switch over, then switch back",
         null,
         List.of());
   }
@@ -161,7 +166,7 @@ public final class PatroniRules {
   /** Returns a copy of the decision with Patroni's result. */
   public static Decision withResult(Decision decision, DecisionOutcome outcome, String words) {
     return new Decision(
-        RULE,
+        decision.rule(),
         outcome,
         words,
         decision.subject(),

@@ -86,6 +86,17 @@ public final class SwitchoverRules {
       targets = SwitchoverTargets.of(snapshot, wanted, readiness.without(LogicalSlotRules.LOSS));
     }
 
+    return choose(snapshot, wanted, readiness, vetoes, overrides, targets);
+  }
+
+  /** Chooses from targets that are already ranked. */
+  static Decision choose(
+      DecisionSnapshot snapshot,
+      @Nullable NodeId wanted,
+      Readiness readiness,
+      List<GuardVeto> vetoes,
+      Collection<String> overrides,
+      List<PromotionCandidate> targets) {
     PromotionCandidate target = target(targets, wanted);
     if (!vetoes.isEmpty()) {
       String all = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));

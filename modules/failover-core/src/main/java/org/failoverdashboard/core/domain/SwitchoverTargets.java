@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding.Severity;
@@ -31,8 +32,7 @@ public final class SwitchoverTargets {
       List.of(
           SwitchoverTargets::doesNotStream,
           SwitchoverTargets::isTooFarBehind,
-          SwitchoverTargets::isHeldUp,
-          SwitchoverTargets::wouldWaitForStandbys);
+          SwitchoverTargets::isHeldUp);
 
   private SwitchoverTargets() {}
 
@@ -43,10 +43,24 @@ public final class SwitchoverTargets {
    */
   static List<PromotionCandidate> of(
       DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
+    return rank(snapshot, wanted, readiness, false);
+  }
+
+  /** Ranks the standbys for a manager that restarts the former primary as a standby at once. */
+  static List<PromotionCandidate> withRejoiningPrimary(
+      DecisionSnapshot snapshot, @Nullable NodeId wanted) {
+    return rank(snapshot, wanted, Readiness.CLEAR, true);
+  }
+
+  private static List<PromotionCandidate> rank(
+      DecisionSnapshot snapshot,
+      @Nullable NodeId wanted,
+      Readiness readiness,
+      boolean primaryRejoins) {
     Policy policy = snapshot.observations().cluster().policy();
     return DecisionFacts.of(snapshot).candidates().stream()
         .map(candidate -> leaving(candidate, wanted))
-        .map(candidate -> judged(snapshot, candidate))
+        .map(candidate -> judged(snapshot, candidate, primaryRejoins))
         .map(candidate ->
             candidate.eligible()
                 ? ReadinessRules.barred(candidate, readiness, Severity::forbidsSwitchover)
@@ -91,13 +105,17 @@ public final class SwitchoverTargets {
   }
 
   private static PromotionCandidate judged(
-      DecisionSnapshot snapshot, PromotionCandidate candidate) {
+      DecisionSnapshot snapshot, PromotionCandidate candidate, boolean primaryRejoins) {
     if (!candidate.eligible()) {
       return candidate;
     }
     String bar =
         snapshot.observations().node(candidate.node().id()).stream()
-            .flatMap(seen -> BARS.stream().map(it -> it.apply(snapshot, seen)))
+            .flatMap(seen ->
+                Stream.concat(
+                    BARS.stream().map(it -> it.apply(snapshot, seen)),
+                    Stream.ofNullable(
+                        primaryRejoins ? null : wouldWaitForStandbys(snapshot, seen))))
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
@@ -188,7 +189,8 @@ final class OwnershipChecks {
   private OwnershipChecks() {}
 
   static Stream<PatroniCluster> patroni(ReadinessContext facts) {
-    return Stream.ofNullable(facts.acts().patroni());
+    return Stream.ofNullable(facts.acts().patroni())
+        .filter(it -> it.manager() == FailoverManager.PATRONI);
   }
 
   static Stream<Hit> members(ReadinessContext facts, Predicate<Member> which) {

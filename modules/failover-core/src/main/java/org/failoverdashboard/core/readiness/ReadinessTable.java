@@ -27,6 +27,7 @@ public final class ReadinessTable {
   static final List<ReadinessCheck> ROWS =
       Stream.of(
               OwnershipChecks.ROWS,
+              CloudNativePgChecks.ROWS,
               ServerAccessChecks.ROWS,
               PromotionChecks.ROWS,
               WriteChecks.ROWS,
@@ -77,6 +78,7 @@ public final class ReadinessTable {
   private static boolean ofWatched(ReadinessCheck row) {
     return WHY_WATCHED.contains(row.id())
         || row.id().startsWith(OwnershipChecks.PATRONI)
+        || CloudNativePgChecks.ROWS.contains(row)
         || ClientChecks.ROWS.contains(row)
         || row.severity() == WORTH_KNOWING;
   }

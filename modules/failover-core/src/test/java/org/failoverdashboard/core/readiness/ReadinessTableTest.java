@@ -11,6 +11,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.HookStatus;
@@ -76,6 +77,10 @@ class ReadinessTableTest {
         null);
   }
 
+  private static PatroniCluster cloudNativePg(boolean paused) {
+    return new PatroniCluster(paused, List.of(), null, null, FailoverManager.CLOUDNATIVEPG, null);
+  }
+
   private static Stream<Case> cases() {
     return Stream.of(
         new Case(
@@ -136,6 +141,16 @@ class ReadinessTableTest {
             "patroni-undeclared",
             "managed-elsewhere"),
         new Case(it -> it.patroni(patroni(false, "streaming", false)), "patroni"),
+        new Case(it -> it.patroni(cloudNativePg(false)), "cloudnativepg"),
+        new Case(it -> it.patroni(cloudNativePg(true)), "cloudnativepg-paused", "cloudnativepg"),
+        new Case(
+            it -> it.patroni(PatroniCluster.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")),
+            "cloudnativepg-unavailable",
+            "cloudnativepg"),
+        new Case(
+            it -> it.says("gamma", Kind.MANAGER, "CloudNativePG", "a setting", "kubectl cnpg"),
+            "cloudnativepg-undeclared",
+            "managed-elsewhere"),
         new Case(
             it -> it.patroni(PatroniCluster.unresponsive("nobody answers")),
             "patroni-silent",

@@ -37,11 +37,14 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
     return !led || failoverPrediction.writesWait() != null;
   }
 
-  /** An external manager replaces a failed primary, unless Patroni is paused or unresponsive. */
+  /** An external manager replaces a failed primary, unless it is paused or unresponsive. */
   private static boolean isManaged(FailoverPrediction failoverPrediction) {
     List<String> guards =
         failoverPrediction.decision().vetoes().stream().map(GuardVeto::guard).toList();
-    return (guards.contains("managed-elsewhere") || guards.contains("patroni"))
+    return (guards.contains("managed-elsewhere")
+            || guards.contains("patroni")
+            || guards.contains("cloudnativepg"))
+        && !guards.contains("cloudnativepg-paused")
         && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }
 }

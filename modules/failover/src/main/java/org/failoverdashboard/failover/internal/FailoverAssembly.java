@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.internal;
 
 import java.lang.System.Logger;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,7 @@ import org.failoverdashboard.failover.internal.clients.ClientRouter;
 import org.failoverdashboard.failover.internal.clients.RouteStore;
 import org.failoverdashboard.failover.internal.clients.RoutingContext;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
+import org.failoverdashboard.failover.internal.kubernetes.CloudNativePgClient;
 import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.lost.LostTransactionStore;
@@ -83,6 +85,7 @@ import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.failover.internal.servers.LogicalSlotReconciler;
+import org.failoverdashboard.failover.internal.servers.ManagerRouter;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.failover.internal.servers.PatroniRestClient;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
@@ -143,6 +146,7 @@ public final class FailoverAssembly {
    * @param authority checks permissions for scheduled switchovers
    * @param rejoinCommand the command template, if configured
    * @param rejoinLimit the command's timeout
+   * @param kubernetesDirectory the directory of Kubernetes connections, if configured
    * @param listeners receive events; must not block
    */
   public record FailoverDependencies(
@@ -159,6 +163,7 @@ public final class FailoverAssembly {
       Optional<String> rejoinCommand,
       Duration rejoinLimit,
       HookSettings hooks,
+      Optional<String> kubernetesDirectory,
       PatroniClientCertificate patroniCertificate,
       Consumer<DomainEvent> listeners,
       ThreadFactory threads,
@@ -195,6 +200,7 @@ public final class FailoverAssembly {
   private final ReplicationSlotReconciler slotReconciler;
   private final OwnershipStore ownershipStore;
   private final PatroniRestClient patroni;
+  private final PatroniClient managers;
   private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
   private final LogicalSlotReconciler logicalSlots;
@@ -257,6 +263,11 @@ public final class FailoverAssembly {
     snapshotFactory.useHookStatus(hooks::status);
     this.ownershipStore = new OwnershipStore(given.database(), given.events());
     this.patroni = new PatroniRestClient(given.inventory(), given.patroniCertificate());
+    this.managers =
+        new ManagerRouter(
+            patroni,
+            new CloudNativePgClient(
+                given.inventory(), given.kubernetesDirectory().map(Path::of), given.time()));
     OwnershipMarkerWriter markerWriter =
         new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
     this.readiness =
@@ -269,7 +280,7 @@ public final class FailoverAssembly {
                 given.rejoinCommand().filter(RejoinCommand::usesApplicationName).isPresent(),
                 given.controlRegion().orElse(null)),
             ownershipStore::of,
-            patroni,
+            managers,
             markerWriter::reconcile,
             lease,
             emitter,
@@ -348,7 +359,7 @@ public final class FailoverAssembly {
             given.watches(),
             snapshotFactory,
             readiness,
-            patroni,
+            managers,
             moveStore,
             emitter,
             given.ids());
@@ -369,7 +380,7 @@ public final class FailoverAssembly {
             given.watches(),
             snapshotFactory,
             readiness,
-            patroni,
+            managers,
             lease,
             orders(),
             given.authority(),
@@ -413,7 +424,7 @@ public final class FailoverAssembly {
    * Poolers and names follow Patroni too, but are left alone if another manager owns the cluster.
    */
   private boolean routesClients(ClusterId cluster) {
-    return patroni.manages(cluster) || !readiness.cached(cluster).watchedOnly();
+    return managers.manages(cluster) || !readiness.cached(cluster).watchedOnly();
   }
 
   public ClientPaths clientPaths() {
@@ -475,7 +486,7 @@ public final class FailoverAssembly {
         emitter,
         given.time(),
         StepTimeouts.DEFAULT,
-        patroni,
+        managers,
         clients,
         hooks,
         logicalSlots,
@@ -567,7 +578,7 @@ public final class FailoverAssembly {
     return new DefaultOperationService(
         given.inventory(),
         new OperationValidator(ManualFailoverRequest.OVERRIDABLE),
-        new OperationPreview(given.watches(), snapshotFactory, readiness, patroni),
+        new OperationPreview(given.watches(), snapshotFactory, readiness, managers),
         new OperationStore(given.database(), given.events()),
         new OperationReader(given.database()),
         emitter,

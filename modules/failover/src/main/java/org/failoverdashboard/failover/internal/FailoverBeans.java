@@ -65,6 +65,7 @@ class FailoverBeans {
       SwitchoverPermission switchoverPermission,
       @ConfigProperty(name = "failover.rejoin.command") Optional<String> rejoinCommand,
       @ConfigProperty(name = "failover.rejoin.limit", defaultValue = "PT4H") Duration rejoinLimit,
+      @ConfigProperty(name = "failover.kubernetes.directory") Optional<String> kubernetesDirectory,
       PatroniClientCertificate patroniCertificate,
       FaultSimulationService simulationService,
       Event<DomainEvent> events,
@@ -90,6 +91,7 @@ class FailoverBeans {
                 // The launcher merges all settings into the environment. Their names vary by
                 // cluster.
                 new HookSettings(System.getenv()),
+                kubernetesDirectory,
                 patroniCertificate,
                 new DrillMarker(simulationService::running, events::fire),
                 threads,

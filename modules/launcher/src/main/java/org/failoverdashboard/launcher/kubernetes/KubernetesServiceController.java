@@ -1,7 +1,7 @@
 package org.failoverdashboard.launcher.kubernetes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -9,14 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -39,14 +37,14 @@ public final class KubernetesServiceController {
   private final BearerRestClient dashboard;
   private final BearerRestClient kubernetes;
   private final String namespace;
-  
-/** The last route that was checked against Kubernetes, by cluster name. */
-private final Map<String, Route> checked = new HashMap<>();
 
-private long round;
+  /** The last route that was checked against Kubernetes, by cluster name. */
+  private final Map<String, Route> checked = new HashMap<>();
 
-/** Where a cluster's clients belong. It has no addresses if the cluster accepts no writes. */
-private record Route(String id, long term, String node, Set<InetAddress> addresses, int port) {}
+  private long round;
+
+  /** Where a cluster's clients belong. It has no addresses if the cluster accepts no writes. */
+  private record Route(String id, long term, String node, Set<InetAddress> addresses, int port) {}
 
   /**
    * @param dashboard the URL of a Failover Dashboard instance
@@ -96,9 +94,11 @@ private record Route(String id, long term, String node, Set<InetAddress> address
     while (true) {
       Set<String> messages = new HashSet<>(reconcile());
       Set<String> told = before;
-      messages.stream().filter(each -> !told.contains(each)).forEach(commandContext.console()::print);
+      messages.stream()
+          .filter(each -> !told.contains(each))
+          .forEach(commandContext.console()::print);
       before = messages;
-      
+
       commandContext.pause(ROUND);
     }
   }
@@ -109,8 +109,10 @@ private record Route(String id, long term, String node, Set<InetAddress> address
    * @return a message for each change or failure
    */
   public List<String> reconcile() {
-    if (++round % ROUNDS == 0) { checked.clear(); }
-List<String> messages = new ArrayList<>();
+    if (++round % ROUNDS == 0) {
+      checked.clear();
+    }
+    List<String> messages = new ArrayList<>();
     try {
       Map<String, JsonNode> declared = new HashMap<>();
       for (JsonNode cluster : fetchClusters("/api/v1/inventory")) {
@@ -119,14 +121,18 @@ List<String> messages = new ArrayList<>();
       for (JsonNode cluster : fetchClusters("/api/v1/status")) {
         String name = cluster.path("name").asText();
         try {
-Route route = route(cluster, declared.getOrDefault(name, cluster.path("none"))).orElse(null);
-if (route != null && !route.equals(checked.get(name))
- && (route.addresses().isEmpty() ? withdraw(name, route, messages) : apply(name, route, messages))) {
-checked.put(name, route);
-}
-} catch (IOException refused) {
-messages.add("Could not update the Service of %s: %s".formatted(name, refused));
-}
+          Route route =
+              route(cluster, declared.getOrDefault(name, cluster.path("none"))).orElse(null);
+          if (route != null
+              && !route.equals(checked.get(name))
+              && (route.addresses().isEmpty()
+                  ? withdraw(name, route, messages)
+                  : apply(name, route, messages))) {
+            checked.put(name, route);
+          }
+        } catch (IOException refused) {
+          messages.add("Could not update the Service of %s: %s".formatted(name, refused));
+        }
       }
     } catch (IOException away) {
       messages.add("Cannot get the current primaries from Failover Dashboard: " + away);
@@ -160,69 +166,90 @@ messages.add("Could not update the Service of %s: %s".formatted(name, refused));
   }
 
   /** Returns empty while the primary is unknown, which leaves the Service unchanged. */
-private static Optional<Route> route(JsonNode cluster, JsonNode nodes) throws IOException {
-String id = cluster.path("id").asText();
-long term = cluster.path("term").asLong();
-if (cluster.at("/diagnosis/kind").asText().equals("FOLLOWING")) {
-return Optional.of(new Route(id, term, "", Set.of(), 0));
-}
-for (JsonNode node : nodes) {
-if (node.path("name").equals(cluster.path("primary")) && acceptsWrites(cluster)) {
-return Optional.of(new Route(id, term, node.path("name").asText(), Set.copyOf(List.of(InetAddress.getAllByName(node.path("host").asText()))), node.path("port").asInt(PrimaryEndpoint.POSTGRES)));
-}
-}
-return Optional.empty();
-}
+  private static Optional<Route> route(JsonNode cluster, JsonNode nodes) throws IOException {
+    String id = cluster.path("id").asText();
+    long term = cluster.path("term").asLong();
+    if (cluster.at("/diagnosis/kind").asText().equals("FOLLOWING")) {
+      return Optional.of(new Route(id, term, "", Set.of(), 0));
+    }
+    for (JsonNode node : nodes) {
+      if (node.path("name").equals(cluster.path("primary")) && acceptsWrites(cluster)) {
+        return Optional.of(
+            new Route(
+                id,
+                term,
+                node.path("name").asText(),
+                Set.copyOf(List.of(InetAddress.getAllByName(node.path("host").asText()))),
+                node.path("port").asInt(PrimaryEndpoint.POSTGRES)));
+      }
+    }
+    return Optional.empty();
+  }
 
-/** Stops routing to a standby cluster. Returns false if that must be retried. */
-private boolean withdraw(String cluster, Route route, List<String> messages) throws IOException {
-String name = PrimaryService.name(cluster);
-String path = slices() + "/" + name;
-Optional<ObjectNode> next = kubernetes.get(path).flatMap(slice -> PrimaryEndpoint.withdrawn(slice, route.id(), route.term()));
-if (next.isPresent()) {
-if (!kubernetes.change("PUT", path, next.get())) { return false; }
-messages.add("%s has no ready endpoint, because %s is a standby cluster".formatted(name, cluster));
-}
-return true;
-}
+  /** Stops routing to a standby cluster. Returns false if that must be retried. */
+  private boolean withdraw(String cluster, Route route, List<String> messages) throws IOException {
+    String name = PrimaryService.name(cluster);
+    String path = slices() + "/" + name;
+    Optional<ObjectNode> next =
+        kubernetes
+            .get(path)
+            .flatMap(slice -> PrimaryEndpoint.withdrawn(slice, route.id(), route.term()));
+    if (next.isPresent()) {
+      if (!kubernetes.change("PUT", path, next.get())) {
+        return false;
+      }
+      messages.add(
+          "%s has no ready endpoint, because %s is a standby cluster".formatted(name, cluster));
+    }
+    return true;
+  }
 
-/** Routes the Service to the primary. Returns false if that must be retried. */
-private boolean apply(String cluster, Route route, List<String> messages) throws IOException {
-String name = PrimaryService.name(cluster);
-JsonNode service = getOrCreateService(name);
-Optional<JsonNode> slice = kubernetes.get(slices() + "/" + name);
-Optional<JsonNode> ours = slice.filter(PrimaryEndpoint::isManaged);
-Optional<String> conflict = PrimaryService.conflict(service, ours.isPresent());
-if (conflict.isPresent()) {
-messages.add(conflict.get());
-// A slice that is no longer updated would route to a former primary after a failover.
-return ours.isEmpty() || kubernetes.change("DELETE", slices() + "/" + name, PrimaryEndpoint.removalOf(ours.get()));
-}
-InetAddress address = PrimaryService.choose(service, route.addresses());
-PrimaryEndpoint endpoint = new PrimaryEndpoint(cluster, route.id(), route.term(), route.node(), address, route.port());
-boolean outdated = slice.filter(endpoint::needsNoChangeOf).isEmpty();
-// Even an unusable address is written, because it replaces that of the former primary.
-if (outdated && !write(endpoint, slice)) { return false; }
-if (!PrimaryService.supports(service, address)) {
-messages.add("%s cannot route to %s, which has only an %s address. Add that family to the Service's ipFamilies, or change the node's host.".formatted(name, route.node(), PrimaryService.family(address)));
-} else if (outdated) { messages.add(endpoint.toString()); }
-return true;
-}
+  /** Routes the Service to the primary. Returns false if that must be retried. */
+  private boolean apply(String cluster, Route route, List<String> messages) throws IOException {
+    String name = PrimaryService.name(cluster);
+    JsonNode service = getOrCreateService(name);
+    Optional<JsonNode> slice = kubernetes.get(slices() + "/" + name);
+    Optional<JsonNode> ours = slice.filter(PrimaryEndpoint::isManaged);
+    Optional<String> conflict = PrimaryService.conflict(service, ours.isPresent());
+    if (conflict.isPresent()) {
+      messages.add(conflict.get());
+      // A slice that is no longer updated would route to a former primary after a failover.
+      return ours.isEmpty()
+          || kubernetes.change(
+              "DELETE", slices() + "/" + name, PrimaryEndpoint.removalOf(ours.get()));
+    }
+    InetAddress address = PrimaryService.choose(service, route.addresses());
+    PrimaryEndpoint endpoint =
+        new PrimaryEndpoint(cluster, route.id(), route.term(), route.node(), address, route.port());
+    boolean outdated = slice.filter(endpoint::needsNoChangeOf).isEmpty();
+    // Even an unusable address is written, because it replaces that of the former primary.
+    if (outdated && !write(endpoint, slice)) {
+      return false;
+    }
+    if (!PrimaryService.supports(service, address)) {
+      messages.add(
+          "%s cannot route to %s, which has only an %s address. Add that family to the Service's ipFamilies, or change the node's host."
+              .formatted(name, route.node(), PrimaryService.family(address)));
+    } else if (outdated) {
+      messages.add(endpoint.toString());
+    }
+    return true;
+  }
 
-private JsonNode getOrCreateService(String name) throws IOException {
-String services = "/api/v1/namespaces/" + namespace + "/services";
-Optional<JsonNode> service = kubernetes.get(services + "/" + name);
-if (service.isEmpty()) {
-kubernetes.change("POST", services, PrimaryService.create(name));
-service = kubernetes.get(services + "/" + name);
-}
-return service.orElseThrow(() -> new IOException(name + " was deleted after its creation"));
-}
+  private JsonNode getOrCreateService(String name) throws IOException {
+    String services = "/api/v1/namespaces/" + namespace + "/services";
+    Optional<JsonNode> service = kubernetes.get(services + "/" + name);
+    if (service.isEmpty()) {
+      kubernetes.change("POST", services, PrimaryService.create(name));
+      service = kubernetes.get(services + "/" + name);
+    }
+    return service.orElseThrow(() -> new IOException(name + " was deleted after its creation"));
+  }
 
-/** Returns false if the write must be retried in the next round. */
+  /** Returns false if the write must be retried in the next round. */
   private boolean write(PrimaryEndpoint primaryEndpoint, Optional<JsonNode> slice)
       throws IOException {
-    
+
     if (slice.isEmpty()) {
       return kubernetes.change("POST", slices(), primaryEndpoint.newSlice());
     }

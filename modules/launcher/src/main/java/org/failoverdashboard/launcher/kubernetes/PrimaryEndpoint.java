@@ -1,12 +1,11 @@
 package org.failoverdashboard.launcher.kubernetes;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -25,17 +24,22 @@ record PrimaryEndpoint(
   private static final String TERM = "failover-dashboard/term";
   private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
   private static final String READY = "/endpoints/0/conditions/ready";
-static final int POSTGRES = 5432;
+  static final int POSTGRES = 5432;
 
   /** The EndpointSlice fields that affect clients. */
   private static final List<String> NOTICED =
       List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port", READY);
 
-  String service() { return PrimaryService.name(cluster); }
+  String service() {
+    return PrimaryService.name(cluster);
+  }
 
-ObjectNode newSlice() {
-ObjectNode slice = JSON.createObjectNode().put("apiVersion", "discovery.k8s.io/v1").put("kind", "EndpointSlice");
-ObjectNode metadata = slice.withObject("metadata").put("name", service());
+  ObjectNode newSlice() {
+    ObjectNode slice =
+        JSON.createObjectNode()
+            .put("apiVersion", "discovery.k8s.io/v1")
+            .put("kind", "EndpointSlice");
+    ObjectNode metadata = slice.withObject("metadata").put("name", service());
     metadata
         .withObject("labels")
         .put("kubernetes.io/service-name", service())
@@ -67,7 +71,7 @@ ObjectNode metadata = slice.withObject("metadata").put("name", service());
   /** Whether the slice already routes to this primary or to a newer one. */
   boolean needsNoChangeOf(JsonNode slice) {
     int later = compare(slice, id, term);
-ObjectNode ours = newSlice();
+    ObjectNode ours = newSlice();
     return later > 0
         || later == 0
             && NOTICED.stream()
@@ -75,26 +79,32 @@ ObjectNode ours = newSlice();
   }
 
   /** Positive if the slice was written for a later term or a later cluster of the same name. */
-private static int compare(JsonNode slice, String id, long term) {
-JsonNode written = slice.path("metadata").path("annotations");
-int later = written.path(CLUSTER).asText().compareTo(id);
-return later != 0 ? later : Long.compare(written.path(TERM).asLong(), term);
-}
+  private static int compare(JsonNode slice, String id, long term) {
+    JsonNode written = slice.path("metadata").path("annotations");
+    int later = written.path(CLUSTER).asText().compareTo(id);
+    return later != 0 ? later : Long.compare(written.path(TERM).asLong(), term);
+  }
 
-static boolean isManaged(JsonNode slice) {
-return slice.path("metadata").path("annotations").has(CLUSTER);
-}
+  static boolean isManaged(JsonNode slice) {
+    return slice.path("metadata").path("annotations").has(CLUSTER);
+  }
 
-/** Returns a copy that receives no traffic; empty unless the slice is ours and from an earlier term. */
-static Optional<ObjectNode> withdrawn(JsonNode slice, String id, long term) {
-if (!isManaged(slice) || compare(slice, id, term) >= 0) { return Optional.empty(); }
-ObjectNode next = slice.deepCopy();
-next.withObject("/metadata/annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
-next.path("endpoints").forEach(endpoint -> endpoint.withObject("conditions").put("ready", false));
-return Optional.of(next);
-}
+  /**
+   * Returns a copy that receives no traffic; empty unless the slice is ours and from an earlier
+   * term.
+   */
+  static Optional<ObjectNode> withdrawn(JsonNode slice, String id, long term) {
+    if (!isManaged(slice) || compare(slice, id, term) >= 0) {
+      return Optional.empty();
+    }
+    ObjectNode next = slice.deepCopy();
+    next.withObject("/metadata/annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
+    next.path("endpoints")
+        .forEach(endpoint -> endpoint.withObject("conditions").put("ready", false));
+    return Optional.of(next);
+  }
 
-/** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
+  /** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
   ObjectNode sliceAfter(JsonNode slice) {
     ObjectNode next = newSlice();
     next.withObject("metadata").put("resourceVersion", version(slice));
@@ -121,8 +131,6 @@ return Optional.of(next);
   static ObjectNode port(int number) {
     return JSON.createObjectNode().put("name", "postgres").put("port", number);
   }
-
-  
 
   @Override
   public String toString() {

@@ -1,67 +1,86 @@
 package org.failoverdashboard.launcher.kubernetes;
 
-import java.nio.charset.StandardCharsets;
-import java.net.InetAddress;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Optional;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
-import java.net.Inet6Address;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.Optional;
 import java.util.zip.CRC32;
 
 /** Names, builds and checks the Kubernetes Service of a cluster. */
 final class PrimaryService {
-private static final String LABEL = "app.kubernetes.io/managed-by";
-private static final String OWNER = "failover-dashboard";
-private static final int MAX_NAME_LENGTH = 63;
+  private static final String LABEL = "app.kubernetes.io/managed-by";
+  private static final String OWNER = "failover-dashboard";
+  private static final int MAX_NAME_LENGTH = 63;
 
-private PrimaryService() {}
+  private PrimaryService() {}
 
-/** A Service name must start with a letter and fit into one DNS label. */
-static String name(String cluster) {
-String name = "postgres-" + cluster;
-if (name.length() <= MAX_NAME_LENGTH) { return name; }
-CRC32 checksum = new CRC32();
-checksum.update(cluster.getBytes(StandardCharsets.UTF_8));
-String suffix = "-%08x".formatted(checksum.getValue());
-return name.substring(0, MAX_NAME_LENGTH - suffix.length()) + suffix;
-}
+  /** A Service name must start with a letter and fit into one DNS label. */
+  static String name(String cluster) {
+    String name = "postgres-" + cluster;
+    if (name.length() <= MAX_NAME_LENGTH) {
+      return name;
+    }
+    CRC32 checksum = new CRC32();
+    checksum.update(cluster.getBytes(StandardCharsets.UTF_8));
+    String suffix = "-%08x".formatted(checksum.getValue());
+    return name.substring(0, MAX_NAME_LENGTH - suffix.length()) + suffix;
+  }
 
-static ObjectNode create(String name) {
-ObjectNode service = JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", "Service");
-service.withObject("metadata").put("name", name).withObject("labels").put(LABEL, OWNER);
-service.withObject("spec").withArray("ports").add(PrimaryEndpoint.port(PrimaryEndpoint.POSTGRES));
-return service;
-}
+  static ObjectNode create(String name) {
+    ObjectNode service =
+        JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", "Service");
+    service.withObject("metadata").put("name", name).withObject("labels").put(LABEL, OWNER);
+    service
+        .withObject("spec")
+        .withArray("ports")
+        .add(PrimaryEndpoint.port(PrimaryEndpoint.POSTGRES));
+    return service;
+  }
 
-/**
- * Returns why an existing Service must not be used.
- *
- * @param hasOurSlice identifies Services of earlier releases, which have no label
- */
-static Optional<String> conflict(JsonNode service, boolean hasOurSlice) {
-String name = service.at("/metadata/name").asText();
-if (!service.at("/spec/selector").isEmpty() || service.path("spec").has("externalName")) {
-return Optional.of(name + " has a selector or an external name, so it routes clients to other servers. Delete that Service.");
-}
-return hasOurSlice || service.at("/metadata/labels").path(LABEL).asText().equals(OWNER)
-? Optional.empty()
-: Optional.of("%s was not created by Failover Dashboard. Delete it, or label it %s=%s.".formatted(name, LABEL, OWNER));
-}
+  /**
+   * Returns why an existing Service must not be used.
+   *
+   * @param hasOurSlice identifies Services of earlier releases, which have no label
+   */
+  static Optional<String> conflict(JsonNode service, boolean hasOurSlice) {
+    String name = service.at("/metadata/name").asText();
+    if (!service.at("/spec/selector").isEmpty() || service.path("spec").has("externalName")) {
+      return Optional.of(
+          name
+              + " has a selector or an external name, so it routes clients to other servers. Delete that Service.");
+    }
+    return hasOurSlice || service.at("/metadata/labels").path(LABEL).asText().equals(OWNER)
+        ? Optional.empty()
+        : Optional.of(
+            "%s was not created by Failover Dashboard. Delete it, or label it %s=%s."
+                .formatted(name, LABEL, OWNER));
+  }
 
-/** Prefers the Service's first address family, then the lowest address, so that all instances agree. */
-static InetAddress choose(JsonNode service, Collection<InetAddress> addresses) {
-String first = service.at("/spec/ipFamilies/0").asText();
-return addresses.stream().min(Comparator.comparing((InetAddress address) -> !family(address).equals(first)).thenComparing(InetAddress::getHostAddress)).orElseThrow();
-}
+  /**
+   * Prefers the Service's first address family, then the lowest address, so that all instances
+   * agree.
+   */
+  static InetAddress choose(JsonNode service, Collection<InetAddress> addresses) {
+    String first = service.at("/spec/ipFamilies/0").asText();
+    return addresses.stream()
+        .min(
+            Comparator.comparing((InetAddress address) -> !family(address).equals(first))
+                .thenComparing(InetAddress::getHostAddress))
+        .orElseThrow();
+  }
 
-/** kube-proxy ignores endpoints of an address family that the Service does not have. */
-static boolean supports(JsonNode service, InetAddress address) {
-JsonNode families = service.at("/spec/ipFamilies");
-return families.valueStream().map(JsonNode::asText).anyMatch(family(address)::equals);
-}
+  /** kube-proxy ignores endpoints of an address family that the Service does not have. */
+  static boolean supports(JsonNode service, InetAddress address) {
+    JsonNode families = service.at("/spec/ipFamilies");
+    return families.valueStream().map(JsonNode::asText).anyMatch(family(address)::equals);
+  }
 
-static String family(InetAddress address) { return address instanceof Inet6Address ? "IPv6" : "IPv4"; }
+  static String family(InetAddress address) {
+    return address instanceof Inet6Address ? "IPv6" : "IPv4";
+  }
 }

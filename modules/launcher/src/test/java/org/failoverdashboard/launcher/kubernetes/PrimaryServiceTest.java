@@ -1,24 +1,31 @@
 package org.failoverdashboard.launcher.kubernetes;
 
-import java.util.List;
-import java.net.InetAddress;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.InetAddress;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
-final class PrimaryServiceTest {
-@ParameterizedTest @CsvSource({"IPv4, 203.0.113.4", "IPv6, 2001:db8::4"})
-void choosesAnAddressOfTheServicesFamily(String family, String expected) {
-ObjectNode service = PrimaryService.create("postgres-billing");
-service.withObject("spec").withArray("ipFamilies").add(family);
-List<InetAddress> both = List.of(InetAddress.ofLiteral("2001:db8::4"), InetAddress.ofLiteral("203.0.113.4"));
-assertThat(PrimaryService.choose(service, both)).isEqualTo(InetAddress.ofLiteral(expected));
-}
 
-@Test void shortensOnlyNamesThatKubernetesWouldReject() {
-String longest = "a".repeat(54);
-assertThat(PrimaryService.name(longest)).isEqualTo("postgres-" + longest);
-assertThat(PrimaryService.name(longest + "1")).matches("postgres-a{45}-[0-9a-f]{8}").isNotEqualTo(PrimaryService.name(longest + "2"));
-}
+final class PrimaryServiceTest {
+  @ParameterizedTest
+  @CsvSource({"IPv4, 203.0.113.4", "IPv6, 2001:db8::4"})
+  void choosesAnAddressOfTheServicesFamily(String family, String expected) {
+    ObjectNode service = PrimaryService.create("postgres-billing");
+    service.withObject("spec").withArray("ipFamilies").add(family);
+    List<InetAddress> both =
+        List.of(InetAddress.ofLiteral("2001:db8::4"), InetAddress.ofLiteral("203.0.113.4"));
+    assertThat(PrimaryService.choose(service, both)).isEqualTo(InetAddress.ofLiteral(expected));
+  }
+
+  @Test
+  void shortensOnlyNamesThatKubernetesWouldReject() {
+    String longest = "a".repeat(54);
+    assertThat(PrimaryService.name(longest)).isEqualTo("postgres-" + longest);
+    assertThat(PrimaryService.name(longest + "1"))
+        .matches("postgres-a{45}-[0-9a-f]{8}")
+        .isNotEqualTo(PrimaryService.name(longest + "2"));
+  }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -24,7 +25,8 @@ public record DeclaredCluster(
     List<String> tags,
     @Nullable PatroniApi patroni,
     List<DeclaredNode> nodes,
-    DeclaredRouting clients) {
+    DeclaredRouting clients,
+    @Nullable CloudNativePgRef cloudNativePg) {
   public DeclaredCluster {
     tags = List.copyOf(tags);
     nodes = List.copyOf(nodes);
@@ -39,15 +41,15 @@ public record DeclaredCluster(
   }
 
   public DeclaredCluster withNodes(List<DeclaredNode> others) {
-    return new DeclaredCluster(name, policy, paused, tags, patroni, others, clients);
+    return new DeclaredCluster(name, policy, paused, tags, patroni, others, clients, cloudNativePg);
   }
 
   public DeclaredCluster withPatroni(@Nullable PatroniApi other) {
-    return new DeclaredCluster(name, policy, paused, tags, other, nodes, clients);
+    return new DeclaredCluster(name, policy, paused, tags, other, nodes, clients, cloudNativePg);
   }
 
   public DeclaredCluster withClients(DeclaredRouting other) {
-    return new DeclaredCluster(name, policy, paused, tags, patroni, nodes, other);
+    return new DeclaredCluster(name, policy, paused, tags, patroni, nodes, other, cloudNativePg);
   }
 
   /** Returns the Patroni secret to encrypt, or null if no password was submitted. */
@@ -71,6 +73,9 @@ public record DeclaredCluster(
         fields.put("patroni_password", "(a new password)");
       }
     }
+    if (cloudNativePg != null) {
+      fields.put("cloudnativepg", cloudNativePg.toString());
+    }
     fields.putAll(clients.fields());
     return fields;
   }
@@ -89,6 +94,7 @@ public record DeclaredCluster(
         patroni == null ? null : patroni.displayAddress(),
         named,
         clients.poolerForms(),
-        clients.dnsForm());
+        clients.dnsForm(),
+        cloudNativePg == null ? null : cloudNativePg.toString());
   }
 }

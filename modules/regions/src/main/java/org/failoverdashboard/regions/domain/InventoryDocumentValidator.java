@@ -16,6 +16,7 @@ import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -106,7 +107,8 @@ final class InventoryDocumentValidator {
             form.poolers(),
             form.dns(),
             stored.cluster(name).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
-            fieldValidator));
+            fieldValidator),
+        cloudNativePg(form, stored.cluster(name), fieldValidator));
   }
 
   private static DeclaredNode node(
@@ -146,6 +148,21 @@ final class InventoryDocumentValidator {
       fieldValidator.reject("patroni", PatroniApi.FORM);
     }
     return api.orElse(null);
+  }
+
+  private static @Nullable CloudNativePgRef cloudNativePg(
+      ClusterForm form, Optional<DeclaredCluster> stored, FieldValidator fieldValidator) {
+    String text = form.cloudnativepg();
+    Optional<CloudNativePgRef> resource =
+        text == null ? stored.map(DeclaredCluster::cloudNativePg) : CloudNativePgRef.parse(text);
+    if (resource.isEmpty() && text != null && !text.isBlank()) {
+      fieldValidator.reject("cloudnativepg", CloudNativePgRef.FORM);
+    }
+    if (resource.isPresent() && form.patroni() != null && !form.patroni().isBlank()) {
+      fieldValidator.reject(
+          "cloudnativepg", "cannot be combined with patroni; set one of them to an empty string");
+    }
+    return resource.orElse(null);
   }
 
   private static void onePrimary(FieldValidator fieldValidator, List<DeclaredNode> nodes) {

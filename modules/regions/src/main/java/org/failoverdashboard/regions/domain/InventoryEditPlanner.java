@@ -190,7 +190,8 @@ public final class InventoryEditPlanner {
             .orElse(null),
         form.nodes(),
         form.poolers(),
-        form.dns());
+        form.dns(),
+        form.cloudnativepg());
   }
 
   /** Adds well-known cloud regions that the nodes use and that do not exist yet. */
@@ -270,7 +271,8 @@ public final class InventoryEditPlanner {
         form.patroni(),
         form.nodes(),
         form.poolers(),
-        form.dns());
+        form.dns(),
+        form.cloudnativepg());
   }
 
   private static NodeForm named(NodeForm form, String name) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -80,6 +81,9 @@ public class ClusterEntity {
   @Column(name = "patroni_password")
   private byte @Nullable [] patroniPassword;
 
+  /** A {@link CloudNativePgRef}, or null. */
+  private @Nullable String cloudnativepg;
+
   /** A {@link DeclaredRouting} as JSON, or null. */
   @JdbcTypeCode(SqlTypes.JSON)
   @Column(name = "client_routing")
@@ -124,12 +128,13 @@ public class ClusterEntity {
     take(cluster);
   }
 
-  /** Updates the policy, pause state and tags. */
+  /** Updates the policy, pause state, tags and CloudNativePG resource. */
   final void take(DeclaredCluster cluster) {
     policy = toColumn(cluster.policy());
     paused = cluster.paused();
     pausedBy = paused ? pausedBy : null;
     tags = cluster.tags();
+    cloudnativepg = cluster.cloudNativePg() == null ? null : cluster.cloudNativePg().toString();
   }
 
   /**
@@ -159,6 +164,10 @@ public class ClusterEntity {
         id,
         DeclaredRouting.fromJson(clientRouting),
         clientSecrets == null ? null : ByteBuffer.wrap(clientSecrets));
+  }
+
+  Optional<CloudNativePgRef> cloudNativePg() {
+    return Optional.ofNullable(cloudnativepg).flatMap(CloudNativePgRef::parse);
   }
 
   Optional<StoredPatroni> patroni() {

@@ -67,7 +67,11 @@ final class InventoryRows {
         clusters.stream().map(ClusterEntity::toCluster).toList(),
         access(),
         patroni(),
-        clusters.stream().collect(toMap(row -> new ClusterId(row.id()), ClusterEntity::routing)));
+        clusters.stream().collect(toMap(row -> new ClusterId(row.id()), ClusterEntity::routing)),
+        clusters.stream()
+            .filter(row -> row.cloudNativePg().isPresent())
+            .collect(
+                toMap(row -> new ClusterId(row.id()), row -> row.cloudNativePg().orElseThrow())));
   }
 
   VersionedInventory toKnown() {

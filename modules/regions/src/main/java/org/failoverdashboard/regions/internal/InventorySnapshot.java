@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -27,7 +28,8 @@ record InventorySnapshot(
     List<Cluster> clusters,
     Map<NodeId, StoredNodeCredentials> access,
     Map<ClusterId, StoredPatroni> patroni,
-    Map<ClusterId, StoredRouting> clients) {
+    Map<ClusterId, StoredRouting> clients,
+    Map<ClusterId, CloudNativePgRef> cloudNativePg) {
 
   static final InventorySnapshot EMPTY =
       new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of());
@@ -38,6 +40,8 @@ record InventorySnapshot(
     access = Map.copyOf(access);
     patroni = Map.copyOf(patroni);
     clients = Map.copyOf(clients);
+    // A local copy from an earlier release lacks this field.
+    cloudNativePg = cloudNativePg == null ? Map.of() : Map.copyOf(cloudNativePg);
   }
 
   InventorySnapshot(
@@ -45,7 +49,7 @@ record InventorySnapshot(
       List<Cluster> clusters,
       Map<NodeId, StoredNodeCredentials> access,
       Map<ClusterId, StoredPatroni> patroni) {
-    this(regions, clusters, access, patroni, Map.of());
+    this(regions, clusters, access, patroni, Map.of(), Map.of());
   }
 
   DeclaredRouting routing(ClusterId id) {
@@ -90,7 +94,8 @@ record InventorySnapshot(
         clusters.stream().map(read -> given.getOrDefault(read.id(), read)).toList(),
         access,
         patroni,
-        clients);
+        clients,
+        cloudNativePg);
   }
 
   /** A copy in which no cluster falls back to a term older than {@code known} has. */
@@ -102,7 +107,8 @@ record InventorySnapshot(
         clusters.stream().map(read -> newest(read, older.get(read.id()))).toList(),
         access,
         patroni,
-        clients);
+        clients,
+        cloudNativePg);
   }
 
   private static Cluster newest(Cluster read, @Nullable Cluster old) {
@@ -121,7 +127,8 @@ record InventorySnapshot(
             .toList(),
         access,
         patroni,
-        clients);
+        clients,
+        cloudNativePg);
   }
 
   private static Cluster later(Cluster known, long term, NodeId primary) {
@@ -146,7 +153,8 @@ record InventorySnapshot(
         cluster.nodes().stream()
             .map(node -> declared(node, node.id().equals(cluster.primary()), access))
             .toList(),
-        routing(cluster.id()));
+        routing(cluster.id()),
+        cloudNativePg.get(cluster.id()));
   }
 
   private static DeclaredNode declared(

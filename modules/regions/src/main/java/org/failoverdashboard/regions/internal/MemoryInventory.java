@@ -8,6 +8,7 @@ import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -111,6 +112,11 @@ final class MemoryInventory implements Inventory {
   @Override
   public boolean hasPatroni(ClusterId cluster) {
     return snapshot.patroni().containsKey(cluster);
+  }
+
+  @Override
+  public Optional<CloudNativePgRef> cloudNativePg(ClusterId cluster) {
+    return Optional.ofNullable(snapshot.cloudNativePg().get(cluster));
   }
 
   @Override

@@ -400,7 +400,8 @@ class InventoryEditPlannerTest {
                 List.of(),
                 null,
                 before.nodes(),
-                DeclaredRouting.NONE));
+                DeclaredRouting.NONE,
+                null));
   }
 
   @Test

@@ -78,7 +78,7 @@ class RoutingValidatorTest {
   @Test
   void clustersCannotShareADatabaseOrAName() {
     DeclaredCluster cluster =
-        new DeclaredCluster("a", Policy.DEFAULT, false, List.of(), null, List.of(), stored);
+        new DeclaredCluster("a", Policy.DEFAULT, false, List.of(), null, List.of(), stored, null);
     List<String> rejected = new ArrayList<>();
     RoutingValidator.rejectShared(
         cluster,

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -89,7 +90,8 @@ class InventoryFileTest {
 """
 {"poolers": [{"host": "pool", "user": "u", "databases": ["app"], "password_stored": true}]}
 """),
-                ByteBuffer.wrap(new byte[] {1}))));
+                ByteBuffer.wrap(new byte[] {1}))),
+        Map.of(cluster, new CloudNativePgRef("local", "databases", "orders")));
   }
 
   @Test
@@ -101,6 +103,13 @@ class InventoryFileTest {
     assertThat(file(KEY, Optional.empty()).read()).contains(saved);
     assertThat(Files.readString(directory.resolve("copy"), StandardCharsets.ISO_8859_1))
         .doesNotContain("orders", "db1.internal");
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // Jackson passes null for a missing field
+  void copyFromAnEarlierReleaseHasNoCloudNativePgField() {
+    assertThat(new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of(), Map.of(), null))
+        .isEqualTo(InventorySnapshot.EMPTY);
   }
 
   @Test

@@ -19,6 +19,7 @@ import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.FailoverAssembly;
 import org.failoverdashboard.fixtures.PlaintextCipher;
@@ -88,6 +89,7 @@ final class LabInstance implements AutoCloseable {
                 settings.rejoinCommand(),
                 Duration.ofMinutes(2),
                 new HookSettings(settings.hooks()),
+                Optional.ofNullable(settings.hooks().get("FAILOVER_KUBERNETES_DIRECTORY")),
                 PatroniClientCertificate.NONE,
                 listener,
                 threads,
@@ -203,6 +205,10 @@ final class LabInstance implements AutoCloseable {
 
   MaintenanceJobService maintenanceJobs() {
     return failover.maintenanceJobs();
+  }
+
+  SwitchoverScheduler scheduler() {
+    return failover.switchoverScheduler();
   }
 
   ClientPaths clientPaths() {

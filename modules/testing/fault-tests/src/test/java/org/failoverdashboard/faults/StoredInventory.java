@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +25,7 @@ import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -53,6 +55,7 @@ final class StoredInventory extends FixedInventory {
   private final AtomicLong edits = new AtomicLong();
   private final Map<ClusterId, PatroniApi> patroni = new ConcurrentHashMap<>();
   private final Map<ClusterId, DeclaredRouting> routing = new ConcurrentHashMap<>();
+  private final Map<ClusterId, String> cloudNativePg = new ConcurrentHashMap<>();
   private volatile List<Cluster> clusters = List.of();
 
   StoredInventory(
@@ -80,6 +83,11 @@ final class StoredInventory extends FixedInventory {
   @Override
   public Optional<PatroniApi> patroni(ClusterId id) {
     return Optional.ofNullable(patroni.get(id));
+  }
+
+  @Override
+  public Optional<CloudNativePgRef> cloudNativePg(ClusterId id) {
+    return Optional.ofNullable(cloudNativePg.get(id)).flatMap(CloudNativePgRef::parse);
   }
 
   @Override
@@ -175,8 +183,8 @@ final class StoredInventory extends FixedInventory {
     try (Connection connection = database.getConnection();
         PreparedStatement statement =
             connection.prepareStatement(
-                "select id, name, policy, term, primary_node, paused, version, patroni, client_routing from"
-                    + " cluster");
+                "select id, name, policy, term, primary_node, paused, version, patroni, client_routing,"
+                    + " cloudnativepg from cluster");
         ResultSet row = statement.executeQuery()) {
       List<Cluster> read = new ArrayList<>();
       while (row.next()) {
@@ -184,6 +192,9 @@ final class StoredInventory extends FixedInventory {
         routing.put(
             new ClusterId(row.getObject(1, UUID.class)),
             DeclaredRouting.fromJson(row.getString("client_routing")));
+        cloudNativePg.put(
+            new ClusterId(row.getObject(1, UUID.class)),
+            Objects.requireNonNullElse(row.getString("cloudnativepg"), ""));
         String api = row.getString(8);
         if (api != null) {
           patroni.put(

@@ -2,13 +2,14 @@ package org.failoverdashboard.core.supervise.orders;
 
 import java.util.Map;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** The client for the REST API of clusters that Patroni manages. */
+/** The client for clusters that Patroni or CloudNativePG manages. */
 public interface PatroniClient {
   /** Manages no cluster. */
   PatroniClient NONE =
@@ -49,8 +50,13 @@ public interface PatroniClient {
     }
   }
 
-  /** Returns whether a Patroni API is configured for the cluster. */
+  /** Returns whether a manager is configured for the cluster. */
   boolean manages(ClusterId cluster);
+
+  /** Returns the manager of a cluster that has one. */
+  default FailoverManager manager(ClusterId cluster) {
+    return FailoverManager.PATRONI;
+  }
 
   /** Reads the members' status. */
   PatroniCluster status(Cluster cluster) throws InterruptedException;
@@ -72,7 +78,7 @@ public interface PatroniClient {
   }
 
   /**
-   * Patches the dynamic configuration.
+   * Patches Patroni's dynamic configuration, or the CloudNativePG resource.
    *
    * @param first the member to contact first, which applies it before {@code loop_wait}; null for
    *     the published primary

@@ -12,6 +12,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.ApprovalRule;
@@ -36,8 +37,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delegates a switchover or failover to Patroni and records its progress from the probes. It
- * changes no server, and publishes the node that accepts writes at the end.
+ * Delegates a switchover or failover to Patroni or CloudNativePG and records its progress from the
+ * probes. It changes no server, and publishes the node that accepts writes at the end.
  */
 public final class PatroniOperationRunner {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -102,8 +103,10 @@ public final class PatroniOperationRunner {
             .map(ClusterObserved::observations)
             .filter(other -> !other.cluster().id().equals(seen.cluster().id()))
             .flatMap(other -> other.nodes().stream())
-            .anyMatch(
-                node -> node.acceptsWrites() && node.node().replicationAddress().equals(from));
+            .anyMatch(node ->
+                node.acceptsWrites()
+                    && (node.node().replicationAddress().equals(from)
+                        || followsThroughService(seen, node)));
     if (follows) {
       try {
         supervisorContext.records().withdrawPrimary(seen.cluster().id(), token);
@@ -111,6 +114,25 @@ public final class PatroniOperationRunner {
         supervisorContext.errors().failed("withdraw the primary", error);
         // The next decision retries.
       }
+    }
+  }
+
+  /** A CloudNativePG replica cluster streams from a Service, whose address is not a node's. */
+  private boolean followsThroughService(ClusterObservations seen, NodeObservations writer) {
+    PatroniClient client = supervisorContext.patroni();
+    try {
+      return client.manager(seen.cluster().id()) == FailoverManager.CLOUDNATIVEPG
+          && writer
+              .current()
+              .map(ServerState::systemIdentifier)
+              .equals(
+                  seen.primary()
+                      .flatMap(NodeObservations::current)
+                      .map(ServerState::systemIdentifier))
+          && client.status(seen.cluster()).standbyCluster();
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 
@@ -163,7 +185,7 @@ public final class PatroniOperationRunner {
   private static Decision decide(
       PendingOperation ordered, DecisionSnapshot snapshot, PatroniCluster patroni) {
     if (ordered.kind() == PendingOperation.Kind.DRILL) {
-      return PatroniRules.drill(snapshot);
+      return PatroniRules.drill(snapshot, patroni.manager());
     }
     DecisionOutcome wanted =
         ordered.kind() == PendingOperation.Kind.FAILOVER
@@ -233,14 +255,15 @@ public final class PatroniOperationRunner {
       PatroniResponse patroniResponse,
       long token) {
     String words =
-        "Patroni: "
+        supervisorContext.patroni().manager(ordered.cluster()).displayName()
+            + ": "
             + patroniResponse.words()
             + (patroniResponse.pending() ? "; " + progressTracker.observedResult() : "");
     DecisionOutcome outcome =
         progressTracker.succeeded(patroniResponse, decision.subject())
             ? decision.outcome()
             : patroniResponse.begun() ? DecisionOutcome.NOTHING : DecisionOutcome.REFUSE;
-    progressTracker.end(words);
+    progressTracker.end(decision.rule(), words);
     try {
       supervisorContext
           .records()
@@ -394,7 +417,7 @@ public final class PatroniOperationRunner {
           .isPresent();
     }
 
-    void end(String words) {
+    void end(String rule, String words) {
       Collection<NodeObservations> nodes =
           state.observed().map(seen -> seen.observations().nodes()).orElse(List.of());
       Node next = newPrimary;
@@ -415,7 +438,7 @@ public final class PatroniOperationRunner {
         report.released(before.get(), words);
         state.completed();
       } else {
-        state.blocked(open, PatroniRules.RULE, words);
+        state.blocked(open, rule, words);
         state.store(open);
       }
     }

@@ -217,7 +217,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
       return SwitchoverRules.decide(supposed, target, readiness);
     }
     return patroniClient.manages(home.cluster())
-        ? PatroniRules.drill(supposed)
+        ? PatroniRules.drill(supposed, patroniClient.manager(home.cluster()))
         : SwitchoverRules.drill(supposed, target, readiness);
   }
 

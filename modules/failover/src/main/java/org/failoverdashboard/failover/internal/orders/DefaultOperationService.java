@@ -126,7 +126,9 @@ public final class DefaultOperationService implements OperationService {
     return recorded;
   }
 
-  /** The target of a switchover may be another cluster, where Patroni can change their roles. */
+  /**
+   * The target of a switchover may be another cluster, where their manager can change their roles.
+   */
   private Checked check(Request request, Cluster cluster) {
     Cluster successor =
         Optional.ofNullable(request.target())
@@ -134,7 +136,10 @@ public final class DefaultOperationService implements OperationService {
             .filter(name -> cluster.node(name).isEmpty())
             .flatMap(inventory::cluster)
             .filter(other -> !other.id().equals(cluster.id()))
-            .filter(_ -> inventory.patroni(cluster.id()).isPresent())
+            .filter(other ->
+                inventory.hasPatroni(cluster.id())
+                    || (inventory.cloudNativePg(cluster.id()).isPresent()
+                        && inventory.cloudNativePg(other.id()).isPresent()))
             .orElse(null);
     if (successor == null) {
       return check.check(request, cluster);

@@ -69,7 +69,7 @@ public final class OperationPreview implements DefaultOperationService.Preview {
               snapshot, DecisionOutcome.FAIL_OVER, target, patroniStatus(patroniClient, cluster));
         }
         case DRILL -> {
-          return PatroniRules.drill(snapshot);
+          return PatroniRules.drill(snapshot, patroniClient.manager(cluster.id()));
         }
         case ADOPT, COMMIT_ALONE -> {}
       }
@@ -102,7 +102,8 @@ public final class OperationPreview implements DefaultOperationService.Preview {
       return patroniClient.status(cluster);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      return PatroniCluster.unresponsive("this instance is shutting down");
+      return PatroniCluster.unresponsive(
+          patroniClient.manager(cluster.id()), "this instance is shutting down");
     }
   }
 

@@ -26,7 +26,7 @@ public final class OperationReader {
                       case when lost then %1$s end) as ended_at,
              coalesce(failover.rule, operation.rule) as rule,
              case when failover.state = 'ABANDONED' then failover.reason
-                  when lost then 'it was handed to Patroni, and the instance that waited for the'
+                  when lost then 'it was handed to Patroni or CloudNativePG, and the instance that waited for the'
                     || ' response has stopped; check which node is the primary'
                   else coalesce(operation.outcome, failover.reason) end as outcome,
              coalesce(failover.incident_id, operation.incident_id) as incident_id, failover.term,

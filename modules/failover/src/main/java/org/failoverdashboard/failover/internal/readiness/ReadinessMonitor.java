@@ -328,7 +328,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     List<ServerInspection> servers =
         ownership(id(seen)).map(OwnershipResolver::servers).orElse(List.of());
     PatroniCluster unasked =
-        PatroniCluster.unresponsive("it was just configured and has not been contacted yet");
+        PatroniCluster.unresponsive(
+            patroniClient.manager(id(seen)),
+            "it was just configured and has not been contacted yet");
     OwnershipResolver acts = new OwnershipResolver(servers, titles.apply(id(seen)), unasked);
     return ReadinessTable.of(situation.apply(seen), deploymentFacts, acts, time.now());
   }

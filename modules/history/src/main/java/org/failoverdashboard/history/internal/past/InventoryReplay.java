@@ -35,6 +35,7 @@ public final class InventoryReplay {
              (select coalesce(jsonb_object_agg('policy.' || key, value), '{}') from jsonb_each(policy))
              || jsonb_strip_nulls(jsonb_build_object(
                   'paused', paused, 'tags', tags, 'term', term, 'patroni', patroni,
+                  'cloudnativepg', cloudnativepg,
                   'primary', (select name from node where node.id = primary_node),
                   'paused_said', case when paused_kind is not null then jsonb_build_object(
                     'kind', paused_kind, 'name', paused_by, 'reason', paused_reason,

@@ -3,6 +3,7 @@ package org.failoverdashboard.regions.api.edits;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     current value and empty removes it. Responses omit the password
  * @param poolers the PgBouncer processes. Omitted keeps them and an empty list removes them
  * @param dns the DNS names. Omitted keeps them and an empty object removes them
+ * @param cloudnativepg the resource in {@link CloudNativePgRef} format. Omitted keeps the current
+ *     value and empty removes it
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record ClusterForm(
@@ -27,7 +30,8 @@ public record ClusterForm(
     @Nullable String patroni,
     @Nullable List<NodeForm> nodes,
     @Nullable List<PoolerForm> poolers,
-    @Nullable DnsForm dns) {
+    @Nullable DnsForm dns,
+    @Nullable String cloudnativepg) {
 
   /** Creates a form that leaves the poolers and DNS names unchanged. */
   public ClusterForm(
@@ -37,7 +41,7 @@ public record ClusterForm(
       @Nullable List<String> tags,
       @Nullable String patroni,
       @Nullable List<NodeForm> nodes) {
-    this(name, policy, paused, tags, patroni, nodes, null, null);
+    this(name, policy, paused, tags, patroni, nodes, null, null, null);
   }
 
   /** Creates a form that leaves the Patroni address unchanged. */

@@ -34,6 +34,11 @@ public interface Inventory {
     return Optional.empty();
   }
 
+  /** Returns the cluster's CloudNativePG resource, if configured. */
+  default Optional<CloudNativePgRef> cloudNativePg(ClusterId cluster) {
+    return Optional.empty();
+  }
+
   /** Whether Patroni is configured for the cluster, even if its password is unusable. */
   default boolean hasPatroni(ClusterId cluster) {
     try {

@@ -160,7 +160,7 @@ public final class ClientsBench {
     system.importInventory(inventory ->
         new InventoryForm(
             inventory.regions(),
-            List.of(new ClusterForm("bench", null, null, null, null, null, poolers, null))));
+            List.of(new ClusterForm("bench", null, null, null, null, null, poolers, null, null))));
     await(
         "the poolers lead to the primary",
         () ->

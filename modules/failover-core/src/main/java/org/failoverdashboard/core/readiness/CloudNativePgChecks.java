@@ -1,0 +1,66 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.FailoverManager;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+
+/** Checks whether switchovers can be forwarded to CloudNativePG. */
+final class CloudNativePgChecks {
+  static final List<ReadinessCheck> ROWS =
+      List.of(
+          new ReadinessCheck(
+              FailoverManager.CLOUDNATIVEPG.id(),
+              FORBIDS_FAILOVER,
+              "the cluster names a CloudNativePG resource",
+              facts -> status(facts).map(_ -> Hit.everywhere("", "")),
+              "CloudNativePG handles failover for this cluster, and switchovers requested here are forwarded to it.",
+              "No action is needed.",
+              null),
+          new ReadinessCheck(
+              "cloudnativepg-undeclared",
+              WORTH_KNOWING,
+              "CloudNativePG manages the cluster, and its resource is not configured",
+              facts ->
+                  facts
+                      .acts()
+                      .managers()
+                      .filter(
+                          found -> found.name().equals(FailoverManager.CLOUDNATIVEPG.displayName()))
+                      .map(_ -> Hit.everywhere(facts.cluster().name(), "")),
+              "A switchover cannot be requested here because the CloudNativePG resource is not configured.",
+              "Set the cloudnativepg field of {name} in the inventory. See docs/operations/cloudnativepg.md.",
+              null),
+          new ReadinessCheck(
+              "cloudnativepg-unavailable",
+              FORBIDS_SWITCHOVER,
+              "the CloudNativePG resource cannot be read or changed",
+              facts ->
+                  status(facts)
+                      .flatMap(it -> Stream.ofNullable(it.silence()))
+                      .map(why -> Hit.everywhere("", why)),
+              "The CloudNativePG resource is unavailable, so a switchover cannot be requested here.",
+              "Check the Kubernetes connection and its permissions. Error: {value}.",
+              null),
+          new ReadinessCheck(
+              "cloudnativepg-paused",
+              FORBIDS_FAILOVER,
+              "reconciliation of the CloudNativePG resource is disabled",
+              facts ->
+                  status(facts).filter(PatroniCluster::paused).map(_ -> Hit.everywhere("", "")),
+              "CloudNativePG does not reconcile this cluster and will not replace a failed primary.",
+              "After the maintenance, remove the annotation cnpg.io/reconciliationLoop.",
+              null));
+
+  private CloudNativePgChecks() {}
+
+  private static Stream<PatroniCluster> status(ReadinessContext facts) {
+    return Stream.ofNullable(facts.acts().patroni())
+        .filter(it -> it.manager() == FailoverManager.CLOUDNATIVEPG);
+  }
+}

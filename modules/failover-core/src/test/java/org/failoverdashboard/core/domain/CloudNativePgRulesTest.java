@@ -1,0 +1,96 @@
+package org.failoverdashboard.core.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.FailoverManager;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class CloudNativePgRulesTest {
+  private static final PatroniCluster HEALTHY = status("alpha", "running", null);
+
+  private static PatroniCluster status(String primary, String betaState, @Nullable String blocker) {
+    return new PatroniCluster(
+        false,
+        Stream.of("alpha", "beta", "gamma")
+            .map(pod ->
+                new Member(
+                    pod,
+                    pod.equals(primary) ? "leader" : "replica",
+                    pod.equals("beta") ? betaState : "running",
+                    null,
+                    false))
+            .toList(),
+        null,
+        blocker,
+        FailoverManager.CLOUDNATIVEPG,
+        null);
+  }
+
+  private static Decision decide(
+      TestCluster cluster, @Nullable String target, PatroniCluster status) {
+    return PatroniRules.decide(
+        cluster.snapshot(),
+        DecisionOutcome.SWITCH_OVER,
+        target == null ? null : cluster.node(target).id(),
+        status);
+  }
+
+  private static String refusal(TestCluster cluster, PatroniCluster status) {
+    Decision decision = decide(cluster, "beta", status);
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
+    return decision.reason();
+  }
+
+  @Test
+  void choosesATargetThatTheOperatorCanPromote() {
+    TestCluster cluster = TestCluster.healthy();
+    assertThat(decide(cluster, null, HEALTHY).subject()).isEqualTo(cluster.node("beta").id());
+    assertThat(decide(cluster, null, status("alpha", "fenced", null)).reason())
+        .endsWith("from alpha to gamma");
+  }
+
+  @Test
+  void formerPrimaryCountsAsASynchronousStandby() {
+    TestCluster pair =
+        new TestCluster()
+            .without("gamma")
+            .synchronous("ANY 1 (alpha, beta)")
+            .writes("alpha", 1000)
+            .streams("beta", 1000);
+    assertThat(decide(pair, "beta", HEALTHY).reason()).endsWith("from alpha to beta");
+  }
+
+  @Test
+  void appliesTheChecksOfANativeSwitchover() {
+    assertThat(refusal(TestCluster.healthy().paused(), HEALTHY)).contains("paused");
+    assertThat(refusal(TestCluster.dead(), HEALTHY)).contains("not healthy");
+    assertThat(refusal(TestCluster.healthy().neverPromote("beta"), HEALTHY)).contains("never");
+    assertThat(refusal(TestCluster.healthy().writes("alpha", 1 << 30), HEALTHY)).contains("behind");
+  }
+
+  @Test
+  void refusesWhenTheOperatorDisagrees() {
+    TestCluster cluster = TestCluster.healthy();
+    assertThat(refusal(cluster, status("gamma", "running", null))).contains("reports gamma");
+    assertThat(refusal(cluster, status("alpha", "not ready", null))).contains("beta is not ready");
+    assertThat(refusal(cluster, status("alpha", "running", "busy"))).isEqualTo("busy");
+    assertThat(refusal(cluster, PatroniCluster.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")))
+        .endsWith("403");
+  }
+
+  @Test
+  void leavesFailoverToTheOperator() {
+    assertThat(
+            PatroniRules.decide(
+                    TestCluster.dead().snapshot(), DecisionOutcome.FAIL_OVER, null, HEALTHY)
+                .reason())
+        .contains("kubectl cnpg promote");
+  }
+}

@@ -1,0 +1,147 @@
+package org.failoverdashboard.failover.internal.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.FailoverManager;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.failover.internal.kubernetes.KubernetesApi.RequestException;
+import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and patches the CloudNativePG resource of a cluster. */
+public final class CloudNativePgClient implements PatroniClient {
+  /** The resource's owner sets this, so that an inventory edit alone gives no control over it. */
+  private static final String ANNOTATION = "failover-dashboard/cluster";
+
+  private static final String STATUS = "/status";
+  private static final String APPLY = "?fieldManager=failover-dashboard&fieldValidation=Strict";
+  private static final String DRY_RUN = APPLY + "&dryRun=All";
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_ATTEMPTS = 3;
+
+  private final Inventory inventory;
+  private final KubernetesApi api;
+  private final Time time;
+
+  /**
+   * @param connections the value of {@code FAILOVER_KUBERNETES_DIRECTORY}
+   */
+  public CloudNativePgClient(Inventory inventory, Optional<Path> connections, Time time) {
+    this.inventory = inventory;
+    this.api = new KubernetesApi(connections, TIMEOUT);
+    this.time = time;
+  }
+
+  @Override
+  public boolean manages(ClusterId cluster) {
+    return inventory.cloudNativePg(cluster).isPresent();
+  }
+
+  @Override
+  public FailoverManager manager(ClusterId cluster) {
+    return FailoverManager.CLOUDNATIVEPG;
+  }
+
+  /**
+   * Also sends empty dry runs, which reveal a missing permission or a failing admission webhook.
+   */
+  @Override
+  public PatroniCluster status(Cluster cluster) throws InterruptedException {
+    try {
+      send(cluster, STATUS + DRY_RUN, Map.of());
+      CloudNativePgResource resource = read(cluster);
+      return resource.status(cluster, resource.isDistributed() ? specError(cluster) : null);
+    } catch (RequestException failed) {
+      return PatroniCluster.unresponsive(FailoverManager.CLOUDNATIVEPG, failed.reason);
+    }
+  }
+
+  private @Nullable String specError(Cluster cluster) throws InterruptedException {
+    try {
+      send(cluster, DRY_RUN, Map.of());
+      return null;
+    } catch (RequestException failed) {
+      return failed.reason;
+    }
+  }
+
+  /** Repeats the request only after a conflict, and only while the checked state still holds. */
+  @Override
+  public PatroniResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+      throws InterruptedException {
+    String pod = known.member(Objects.requireNonNull(target)).orElseThrow().name();
+    for (int attempt = 1; ; attempt++) {
+      boolean sent = false;
+      try {
+        CloudNativePgResource resource = read(cluster);
+        PatroniCluster now = resource.status(cluster, null);
+        if (now.denial() != null || !now.members().equals(known.members())) {
+          return new PatroniResponse(
+              false,
+              false,
+              "the cluster changed after the safety checks; check its state and request the switchover again");
+        }
+        sent = true;
+        send(cluster, STATUS + APPLY, resource.switchover(pod, time.now()));
+        return PatroniResponse.inProgress("the switchover to " + pod + " was requested");
+      } catch (RequestException failed) {
+        if (sent && failed.kind == RequestException.Kind.UNKNOWN) {
+          return PatroniResponse.inProgress(failed.reason);
+        }
+        if (failed.kind != RequestException.Kind.CONFLICT || attempt == MAX_ATTEMPTS) {
+          return new PatroniResponse(false, false, failed.reason);
+        }
+      }
+    }
+  }
+
+  @Override
+  public PatroniResponse patchConfig(
+      Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
+      throws InterruptedException {
+    try {
+      send(cluster, APPLY, config);
+      return new PatroniResponse(true, true, "the resource was updated");
+    } catch (RequestException failed) {
+      return new PatroniResponse(
+          false, failed.kind == RequestException.Kind.UNKNOWN, failed.reason);
+    }
+  }
+
+  private CloudNativePgResource read(Cluster cluster)
+      throws RequestException, InterruptedException {
+    CloudNativePgResource resource = new CloudNativePgResource(send(cluster, "", null));
+    if (!resource.annotation(ANNOTATION).equals(cluster.name())) {
+      throw new RequestException(
+          "the resource is not assigned to this cluster; annotate it with %s=%s"
+              .formatted(ANNOTATION, cluster.name()));
+    }
+    return resource;
+  }
+
+  private JsonNode send(Cluster cluster, String suffix, @Nullable Object patch)
+      throws RequestException, InterruptedException {
+    CloudNativePgRef ref =
+        inventory
+            .cloudNativePg(cluster.id())
+            .orElseThrow(
+                () -> new RequestException("the cluster's cloudnativepg field is no longer set"));
+    return api.send(
+        ref.connection(),
+        "/apis/postgresql.cnpg.io/v1/namespaces/%s/clusters/%s%s"
+            .formatted(ref.namespace(), ref.name(), suffix),
+        patch);
+  }
+}

@@ -1,0 +1,191 @@
+package org.failoverdashboard.failover.internal.kubernetes;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.failoverdashboard.common.network.TrustedCertificates;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to Kubernetes API servers. Each connection is a directory with the files {@code
+ * server}, {@code token} and {@code ca.crt}. They are read for each request, because Kubernetes
+ * rotates them.
+ */
+final class KubernetesApi {
+  private static final String SETTING = "FAILOVER_KUBERNETES_DIRECTORY";
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final int MAX_RESPONSE_BYTES = 4 << 20;
+  private static final int MAX_MESSAGE_LENGTH = 400;
+
+  private final Optional<Path> directory;
+  private final Duration timeout;
+
+  /** By the content of {@code ca.crt}. */
+  private final Map<String, HttpClient> clients = new ConcurrentHashMap<>();
+
+  /** A failed request, with a message for the user. */
+  static final class RequestException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    enum Kind {
+      /** Nothing was changed. */
+      REJECTED,
+      /** Nothing was changed, because the resource was modified concurrently. */
+      CONFLICT,
+      /** The change may have been applied. */
+      UNKNOWN
+    }
+
+    final Kind kind;
+    final String reason;
+
+    RequestException(Kind kind, String reason, @Nullable Throwable cause) {
+      super(reason, cause);
+      this.kind = kind;
+      this.reason = reason;
+    }
+
+    RequestException(String reason) {
+      this(Kind.REJECTED, reason, null);
+    }
+  }
+
+  KubernetesApi(Optional<Path> directory, Duration timeout) {
+    this.directory = directory;
+    this.timeout = timeout;
+  }
+
+  /** Reads a resource, or applies a JSON merge patch if one is given. */
+  JsonNode send(String connection, String path, @Nullable Object patch)
+      throws RequestException, InterruptedException {
+    Path files =
+        directory
+            .orElseThrow(() -> new RequestException(SETTING + " is not set"))
+            .resolve(connection);
+    HttpRequest.Builder request = request(files, path);
+    if (patch != null) {
+      request
+          .header("Content-Type", "application/merge-patch+json")
+          .method("PATCH", BodyPublishers.ofString(JSON.valueToTree(patch).toString()));
+    }
+    // A request timeout would not cover a response body that stalls.
+    Future<HttpResponse<String>> response =
+        client(files.resolve("ca.crt"))
+            .sendAsync(
+                request.build(),
+                BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
+    try {
+      return body(response.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (TimeoutException slow) {
+      throw new RequestException(
+          RequestException.Kind.UNKNOWN,
+          "the Kubernetes API did not respond within " + timeout.toSeconds() + " s",
+          slow);
+    } catch (ExecutionException failed) {
+      throw new RequestException(
+          failed.getCause() instanceof ConnectException
+              ? RequestException.Kind.REJECTED
+              : RequestException.Kind.UNKNOWN,
+          "the connection to the Kubernetes API failed (%s); check server and ca.crt in %s"
+              .formatted(failed.getCause(), files),
+          failed);
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  private static HttpRequest.Builder request(Path files, String path) throws RequestException {
+    String token = read(files.resolve("token"));
+    // The JDK would quote an invalid header value in its error message.
+    if (!token.matches("\\p{Graph}+")) {
+      throw new RequestException(files.resolve("token") + " must contain one bearer token");
+    }
+    String server = read(files.resolve("server")).replaceFirst("/$", "");
+    String invalid =
+        files.resolve("server") + " must contain a URL such as https://kubernetes.default.svc";
+    // Plain HTTP is for kubectl proxy.
+    if (!server.matches("https://.+|http://127\\.0\\.0\\.1:\\d+")) {
+      throw new RequestException(invalid);
+    }
+    try {
+      return HttpRequest.newBuilder(URI.create(server + path))
+          .header("Authorization", "Bearer " + token)
+          .header("Accept", "application/json");
+    } catch (IllegalArgumentException malformed) {
+      throw new RequestException(RequestException.Kind.REJECTED, invalid, malformed);
+    }
+  }
+
+  private static String read(Path file) throws RequestException {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException unreadable) {
+      throw new RequestException(
+          RequestException.Kind.REJECTED,
+          "cannot read %s; check the connection name and %s".formatted(file, SETTING),
+          unreadable);
+    }
+  }
+
+  private HttpClient client(Path authority) throws RequestException {
+    Optional<Path> file = Optional.of(authority).filter(Files::exists);
+    return clients.computeIfAbsent(
+        file.isPresent() ? read(authority) : "",
+        _ ->
+            HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(timeout)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .sslContext(TrustedCertificates.sslContext(file, "A CA certificate in " + SETTING))
+                .build());
+  }
+
+  private static JsonNode body(HttpResponse<String> response) throws RequestException {
+    JsonNode body;
+    try {
+      body = JSON.readTree(response.body());
+    } catch (JsonProcessingException fromAProxy) {
+      body = JSON.missingNode();
+    }
+    int status = response.statusCode();
+    if (status == 200 && body.has("metadata")) {
+      return body;
+    }
+    String message = body.path("message").asText("unexpected response");
+    String advice =
+        switch (status) {
+          case 401 -> "; renew the connection's token";
+          case 403 -> "; check the Role in docs/operations/cloudnativepg.md";
+          case 404 -> "; check the cluster's cloudnativepg field";
+          default -> "";
+        };
+    RequestException.Kind kind =
+        status / 100 == 4 ? RequestException.Kind.REJECTED : RequestException.Kind.UNKNOWN;
+    throw new RequestException(
+        status == 409 ? RequestException.Kind.CONFLICT : kind,
+        "the Kubernetes API returned HTTP %d: %s%s"
+            .formatted(
+                status,
+                message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)),
+                advice),
+        null);
+  }
+}
