@@ -7,8 +7,8 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.ReplicaTopology;
@@ -32,7 +32,7 @@ public final class CloudNativePgRules {
       DecisionSnapshot snapshot,
       DecisionOutcome wanted,
       @Nullable NodeId target,
-      PatroniCluster status) {
+      ManagerStatus status) {
     if (wanted == DecisionOutcome.FAIL_OVER) {
       return refuse(
           snapshot,
@@ -74,7 +74,7 @@ public final class CloudNativePgRules {
         snapshot.votes());
   }
 
-  private static @Nullable String blocker(Cluster cluster, PatroniCluster status) {
+  private static @Nullable String blocker(Cluster cluster, ManagerStatus status) {
     if (status.silence() != null) {
       return "the CloudNativePG resource is unavailable: " + status.silence();
     }
@@ -90,7 +90,7 @@ public final class CloudNativePgRules {
             .formatted(status.leader().map(Member::name).orElse("no pod"));
   }
 
-  private static @Nullable String blocker(Node node, PatroniCluster status) {
+  private static @Nullable String blocker(Node node, ManagerStatus status) {
     Member pod = status.member(node).orElse(null);
     if (pod == null) {
       return "matches no pod of the CloudNativePG cluster";

@@ -12,7 +12,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -33,7 +33,7 @@ public final class ClusterSwitchoverRules {
    *
    * @param says the state that its manager reports
    */
-  public record Side(ClusterObservations seen, PatroniCluster says) {
+  public record Side(ClusterObservations seen, ManagerStatus says) {
     private String name() {
       return seen.cluster().name();
     }
@@ -71,7 +71,7 @@ public final class ClusterSwitchoverRules {
    * @param snapshot of the main cluster
    * @return SWITCH_OVER without a subject, or REFUSE
    */
-  public static Decision decide(DecisionSnapshot snapshot, PatroniCluster says, Side standby) {
+  public static Decision decide(DecisionSnapshot snapshot, ManagerStatus says, Side standby) {
     Side main = new Side(snapshot.observations(), says);
     List<GuardVeto> vetoes = PatroniRules.vetoes(snapshot);
     String why =

@@ -10,8 +10,8 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -56,7 +56,7 @@ public final class PatroniRules {
       DecisionSnapshot snapshot,
       DecisionOutcome wanted,
       @Nullable NodeId target,
-      PatroniCluster patroni) {
+      ManagerStatus patroni) {
     if (patroni.manager() == FailoverManager.CLOUDNATIVEPG) {
       return CloudNativePgRules.decide(snapshot, wanted, target, patroni);
     }
@@ -88,7 +88,7 @@ public final class PatroniRules {
       DecisionSnapshot snapshot,
       DecisionOutcome wanted,
       @Nullable Node named,
-      PatroniCluster patroni) {
+      ManagerStatus patroni) {
     Optional<Refusal> refusal =
         wanted == DecisionOutcome.FAIL_OVER
             ? failover(snapshot, named, patroni)
@@ -114,7 +114,7 @@ public final class PatroniRules {
   /**
    * Prefers a target that Patroni accepts; otherwise returns the best, whose refusal is reported.
    */
-  private static Optional<Node> best(List<PromotionCandidate> targets, PatroniCluster patroni) {
+  private static Optional<Node> best(List<PromotionCandidate> targets, ManagerStatus patroni) {
     List<Node> eligible =
         targets.stream()
             .filter(PromotionCandidate::eligible)
@@ -130,7 +130,7 @@ public final class PatroniRules {
    * Refuses if Patroni's leader is not the published primary. {@code POST /failover} demotes the
    * current leader, even one that Patroni has just promoted.
    */
-  private static Optional<Refusal> otherLeader(Cluster cluster, PatroniCluster patroni) {
+  private static Optional<Refusal> otherLeader(Cluster cluster, ManagerStatus patroni) {
     if (patroni.standbyCluster()) {
       return Optional.of(
           new Refusal(
@@ -178,7 +178,7 @@ public final class PatroniRules {
   }
 
   private static Optional<Refusal> failover(
-      DecisionSnapshot snapshot, @Nullable Node named, PatroniCluster patroni) {
+      DecisionSnapshot snapshot, @Nullable Node named, ManagerStatus patroni) {
     if (snapshot.observations().primary().filter(NodeObservations::acceptsWrites).isPresent()) {
       return Optional.of(
           new Refusal(
@@ -191,7 +191,7 @@ public final class PatroniRules {
                 : Optional.empty());
   }
 
-  private static Optional<Refusal> switchover(@Nullable Node named, PatroniCluster patroni) {
+  private static Optional<Refusal> switchover(@Nullable Node named, ManagerStatus patroni) {
     if (patroni.silence() == null && patroni.leader().isEmpty()) {
       return Optional.of(
           new Refusal("primary-not-well", "Patroni reports no leader; use a failover instead"));
@@ -205,7 +205,7 @@ public final class PatroniRules {
         .or(() -> notSynchronous(named, patroni));
   }
 
-  private static Optional<Refusal> unavailable(PatroniCluster patroni) {
+  private static Optional<Refusal> unavailable(ManagerStatus patroni) {
     return Optional.ofNullable(patroni.silence())
         .map(why ->
             new Refusal("Patroni manages this cluster, but its API is not responding: " + why))
@@ -215,7 +215,7 @@ public final class PatroniRules {
   }
 
   /** In synchronous mode, Patroni switches over only to a synchronous standby. */
-  private static Optional<Refusal> notSynchronous(@Nullable Node named, PatroniCluster patroni) {
+  private static Optional<Refusal> notSynchronous(@Nullable Node named, ManagerStatus patroni) {
     String all =
         patroni.members().stream()
             .filter(Member::synchronous)
@@ -230,7 +230,7 @@ public final class PatroniRules {
         : Optional.empty();
   }
 
-  private static Optional<Refusal> target(@Nullable Node named, PatroniCluster patroni) {
+  private static Optional<Refusal> target(@Nullable Node named, ManagerStatus patroni) {
     if (named == null) {
       return Optional.empty();
     }
@@ -258,8 +258,7 @@ public final class PatroniRules {
     return member.state().isEmpty() ? "unknown" : member.state();
   }
 
-  private static String asked(
-      DecisionOutcome wanted, @Nullable Node named, PatroniCluster patroni) {
+  private static String asked(DecisionOutcome wanted, @Nullable Node named, ManagerStatus patroni) {
     String from = patroni.leader().map(leader -> " from " + leader.name()).orElse("");
     String to = named == null ? "" : " to " + named.name();
     return "Patroni is asked to "

@@ -7,7 +7,7 @@ import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /** Checks whether switchovers can be forwarded to CloudNativePG. */
@@ -51,15 +51,14 @@ final class CloudNativePgChecks {
               "cloudnativepg-paused",
               FORBIDS_FAILOVER,
               "reconciliation of the CloudNativePG resource is disabled",
-              facts ->
-                  status(facts).filter(PatroniCluster::paused).map(_ -> Hit.everywhere("", "")),
+              facts -> status(facts).filter(ManagerStatus::paused).map(_ -> Hit.everywhere("", "")),
               "CloudNativePG does not reconcile this cluster and will not replace a failed primary.",
               "After the maintenance, remove the annotation cnpg.io/reconciliationLoop.",
               null));
 
   private CloudNativePgChecks() {}
 
-  private static Stream<PatroniCluster> status(ReadinessContext facts) {
+  private static Stream<ManagerStatus> status(ReadinessContext facts) {
     return Stream.ofNullable(facts.acts().patroni())
         .filter(it -> it.manager() == FailoverManager.CLOUDNATIVEPG);
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /** Checks whether this installation, another one, or another tool manages the cluster. */
@@ -109,7 +109,7 @@ final class OwnershipChecks {
               FORBIDS_FAILOVER,
               "Patroni is paused",
               facts ->
-                  patroni(facts).filter(PatroniCluster::paused).map(it -> Hit.everywhere("", "")),
+                  patroni(facts).filter(ManagerStatus::paused).map(it -> Hit.everywhere("", "")),
               "Patroni is paused and will not replace a failed primary.",
               "After the maintenance, resume the cluster here or with patronictl resume.",
               null),
@@ -188,7 +188,7 @@ final class OwnershipChecks {
 
   private OwnershipChecks() {}
 
-  static Stream<PatroniCluster> patroni(ReadinessContext facts) {
+  static Stream<ManagerStatus> patroni(ReadinessContext facts) {
     return Stream.ofNullable(facts.acts().patroni())
         .filter(it -> it.manager() == FailoverManager.PATRONI);
   }

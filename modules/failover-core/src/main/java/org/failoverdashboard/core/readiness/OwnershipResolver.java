@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param patroni the state reported by the configured Patroni; null if there is none
  */
 public record OwnershipResolver(
-    List<ServerInspection> servers, OwnershipRecord title, @Nullable PatroniCluster patroni) {
+    List<ServerInspection> servers, OwnershipRecord title, @Nullable ManagerStatus patroni) {
   public OwnershipResolver {
     servers = List.copyOf(servers);
   }

@@ -15,8 +15,8 @@ import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.core.supervise.orders.ForwardedOperationRunner;
 import org.failoverdashboard.core.supervise.orders.OperationRunner;
-import org.failoverdashboard.core.supervise.orders.PatroniOperationRunner;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -73,7 +73,7 @@ public final class ClusterSupervisor {
   private final StandbyRepointer standbyRepointer;
   private final SynchronousStandbyManager synchronousStandbys;
   private final OperationRunner operationRunner;
-  private final PatroniOperationRunner patroni;
+  private final ForwardedOperationRunner patroni;
   private final WitnessPoller witnesses;
   private final FailoverStarter failovers;
   private final OperationDispatcher operations;
@@ -116,7 +116,7 @@ public final class ClusterSupervisor {
     this.operationRunner =
         new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
     this.patroni =
-        new PatroniOperationRunner(
+        new ForwardedOperationRunner(
             supervisorContext, snapshotFactory, state, primaryReconciler, operationRunner);
     this.reattaching = new RetryTimer(supervisorContext.time());
     this.witnesses = new WitnessPoller(supervisorContext, snapshotFactory);

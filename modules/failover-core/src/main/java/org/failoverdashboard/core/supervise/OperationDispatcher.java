@@ -10,8 +10,8 @@ import org.failoverdashboard.core.domain.CommitAloneRules;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.orders.ForwardedOperationRunner;
 import org.failoverdashboard.core.supervise.orders.OperationRunner;
-import org.failoverdashboard.core.supervise.orders.PatroniOperationRunner;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -23,7 +23,7 @@ final class OperationDispatcher {
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final OperationRunner operationRunner;
-  private final PatroniOperationRunner patroni;
+  private final ForwardedOperationRunner patroni;
   private final PrimaryReconciler primaryReconciler;
   private final FailoverStarter failovers;
   private final WitnessPoller witnesses;
@@ -33,7 +33,7 @@ final class OperationDispatcher {
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       OperationRunner operationRunner,
-      PatroniOperationRunner patroni,
+      ForwardedOperationRunner patroni,
       PrimaryReconciler primaryReconciler,
       FailoverStarter failovers,
       WitnessPoller witnesses) {

@@ -15,7 +15,7 @@ import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -29,7 +29,7 @@ public record SupervisorContext(
     EventEmitter emitter,
     Time time,
     StepTimeouts patience,
-    PatroniClient patroni,
+    ManagerClient managers,
     Poolers poolers,
     HookRunner hooks,
     SlotHandover.Factory slots,
@@ -68,7 +68,7 @@ public record SupervisorContext(
         emitter,
         time,
         patience,
-        PatroniClient.NONE,
+        ManagerClient.NONE,
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,

@@ -7,16 +7,16 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class CloudNativePgRulesTest {
-  private static final PatroniCluster HEALTHY = status("alpha", "running", null);
+  private static final ManagerStatus HEALTHY = status("alpha", "running", null);
 
-  private static PatroniCluster status(String primary, String betaState, @Nullable String blocker) {
-    return new PatroniCluster(
+  private static ManagerStatus status(String primary, String betaState, @Nullable String blocker) {
+    return new ManagerStatus(
         false,
         Stream.of("alpha", "beta", "gamma")
             .map(pod ->
@@ -34,7 +34,7 @@ final class CloudNativePgRulesTest {
   }
 
   private static Decision decide(
-      TestCluster cluster, @Nullable String target, PatroniCluster status) {
+      TestCluster cluster, @Nullable String target, ManagerStatus status) {
     return PatroniRules.decide(
         cluster.snapshot(),
         DecisionOutcome.SWITCH_OVER,
@@ -42,7 +42,7 @@ final class CloudNativePgRulesTest {
         status);
   }
 
-  private static String refusal(TestCluster cluster, PatroniCluster status) {
+  private static String refusal(TestCluster cluster, ManagerStatus status) {
     Decision decision = decide(cluster, "beta", status);
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     return decision.reason();
@@ -81,7 +81,7 @@ final class CloudNativePgRulesTest {
     assertThat(refusal(cluster, status("gamma", "running", null))).contains("reports gamma");
     assertThat(refusal(cluster, status("alpha", "not ready", null))).contains("beta is not ready");
     assertThat(refusal(cluster, status("alpha", "running", "busy"))).isEqualTo("busy");
-    assertThat(refusal(cluster, PatroniCluster.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")))
+    assertThat(refusal(cluster, ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")))
         .endsWith("403");
   }
 

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClusterSwitchoverRulesTest {
-  private static final PatroniCluster MAIN = patroni("alpha", "leader", false);
-  private static final PatroniCluster STANDBY = patroni("delta", "standby_leader", false);
+  private static final ManagerStatus MAIN = patroni("alpha", "leader", false);
+  private static final ManagerStatus STANDBY = patroni("delta", "standby_leader", false);
 
-  private static PatroniCluster patroni(String leader, String role, boolean paused) {
-    return new PatroniCluster(
+  private static ManagerStatus patroni(String leader, String role, boolean paused) {
+    return new ManagerStatus(
         paused, List.of(new Member(leader, role, "running", null, false)), null);
   }
 
@@ -33,13 +33,13 @@ class ClusterSwitchoverRulesTest {
    */
   private record Case(
       TestCluster main,
-      PatroniCluster mainSays,
+      ManagerStatus mainSays,
       TestCluster standby,
-      PatroniCluster standbySays,
+      ManagerStatus standbySays,
       @Nullable String says) {}
 
   private static Case with(
-      PatroniCluster mainSays, PatroniCluster standbySays, @Nullable String says) {
+      ManagerStatus mainSays, ManagerStatus standbySays, @Nullable String says) {
     TestCluster streaming = west().streams("delta", 1000);
     return new Case(TestCluster.healthy(), mainSays, streaming, standbySays, says);
   }
@@ -49,14 +49,14 @@ class ClusterSwitchoverRulesTest {
   }
 
   private static Stream<Case> cases() {
-    PatroniCluster silent = PatroniCluster.unresponsive("timed out");
+    ManagerStatus silent = ManagerStatus.unresponsive("timed out");
     return Stream.of(
         with(MAIN, STANDBY, null),
         with(silent, STANDBY, "timed out"),
         with(MAIN, silent, "timed out"),
         with(
             MAIN,
-            new PatroniCluster(false, STANDBY.members(), null, "Access is denied"),
+            new ManagerStatus(false, STANDBY.members(), null, "Access is denied"),
             "denies changes: Access is denied"),
         with(MAIN, patroni("delta", "standby_leader", true), "is paused"),
         with(MAIN, patroni("delta", "leader", false), "must be a main cluster"),

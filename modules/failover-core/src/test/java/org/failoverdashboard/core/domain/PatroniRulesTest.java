@@ -10,8 +10,8 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,17 +23,17 @@ class PatroniRulesTest {
     return new Member(name, role, state, null, false);
   }
 
-  private static PatroniCluster patroni(boolean paused, Member... members) {
-    return new PatroniCluster(paused, List.of(members), null);
+  private static ManagerStatus patroni(boolean paused, Member... members) {
+    return new ManagerStatus(paused, List.of(members), null);
   }
 
   private static final Member ALPHA = member("alpha", "leader", "running");
   private static final Member BETA = member("beta", "replica", "streaming");
   private static final Member NEVER = new Member("beta", "replica", "streaming", null, false, true);
-  private static final PatroniCluster WELL = patroni(false, ALPHA, BETA);
+  private static final ManagerStatus WELL = patroni(false, ALPHA, BETA);
 
   /** It has just promoted beta. */
-  private static final PatroniCluster AHEAD =
+  private static final ManagerStatus AHEAD =
       patroni(
           false,
           member("alpha", "replica", "stopped"),
@@ -47,11 +47,11 @@ class PatroniRulesTest {
       DecisionOutcome wanted,
       @Nullable String target,
       TestCluster cluster,
-      PatroniCluster patroni,
+      ManagerStatus patroni,
       @Nullable String says) {}
 
   private static Case switchover(
-      @Nullable String target, PatroniCluster patroni, @Nullable String says) {
+      @Nullable String target, ManagerStatus patroni, @Nullable String says) {
     return new Case(DecisionOutcome.SWITCH_OVER, target, TestCluster.healthy(), patroni, says);
   }
 
@@ -64,7 +64,7 @@ class PatroniRulesTest {
         switchover("gamma", WELL, "has no member gamma; its members are: alpha, beta"),
         switchover("beta", patroni(true, ALPHA, BETA), null),
         switchover(null, patroni(true, ALPHA, BETA), "a switchover requires a target node"),
-        switchover("beta", PatroniCluster.unresponsive("timed out"), "timed out"),
+        switchover("beta", ManagerStatus.unresponsive("timed out"), "timed out"),
         switchover("beta", patroni(false, BETA), "use a failover"),
         switchover("alpha", WELL, "alpha is already the Patroni leader"),
         switchover("gamma", AHEAD, "try again once beta is published"),
@@ -126,7 +126,7 @@ class PatroniRulesTest {
   @Test
   void defaultTargetIsOnePatroniCanPromote() {
     TestCluster cluster = TestCluster.healthy().region("alpha", "eu");
-    PatroniCluster all = patroni(false, ALPHA, NEVER, member("gamma", "replica", "streaming"));
+    ManagerStatus all = patroni(false, ALPHA, NEVER, member("gamma", "replica", "streaming"));
 
     assertThat(
             PatroniRules.decide(
@@ -143,7 +143,7 @@ class PatroniRulesTest {
   void choosesExplicitTargetWhenRegionIsClosed() {
     TestCluster cluster = TestCluster.healthy().region("beta", "region-alpha");
     DecisionSnapshot closed = cluster.snapshot().withClosedRegions(Set.of("region-alpha"));
-    PatroniCluster all = patroni(false, ALPHA, BETA, member("gamma", "replica", "streaming"));
+    ManagerStatus all = patroni(false, ALPHA, BETA, member("gamma", "replica", "streaming"));
 
     assertThat(PatroniRules.decide(closed, DecisionOutcome.SWITCH_OVER, null, all).subject())
         .isEqualTo(cluster.node("gamma").id());
@@ -188,7 +188,7 @@ class PatroniRulesTest {
   @Test
   void mapsPatroniLeaderToInventoryNode() {
     TestCluster cluster = TestCluster.healthy();
-    PatroniCluster undeclared = patroni(false, member("delta", "leader", "running"), BETA);
+    ManagerStatus undeclared = patroni(false, member("delta", "leader", "running"), BETA);
 
     assertThat(AHEAD.leader(cluster.cluster())).contains(cluster.node("beta"));
     assertThat(undeclared.leader(cluster.cluster())).isEmpty();

@@ -14,7 +14,7 @@ import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -43,7 +43,7 @@ final class Answers {
   static final UUID THEIRS = new UUID(0, 2);
 
   private OwnershipRecord ownershipRecord = OwnershipRecord.of(OURS);
-  private @Nullable PatroniCluster patroni;
+  private @Nullable ManagerStatus patroni;
   private DeploymentFacts deploymentFacts = new DeploymentFacts(true, true, null);
 
   Answers(TestCluster cluster) {
@@ -173,7 +173,7 @@ final class Answers {
   }
 
   /** The cluster's Patroni takes orders, and says that. */
-  Answers patroni(PatroniCluster said) {
+  Answers patroni(ManagerStatus said) {
     patroni = said;
     return this;
   }

@@ -15,8 +15,8 @@ import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.HookStatus;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
@@ -68,8 +68,8 @@ class ReadinessTableTest {
   }
 
   /** It says that of beta. */
-  private static PatroniCluster patroni(boolean paused, String state, boolean pendingRestart) {
-    return new PatroniCluster(
+  private static ManagerStatus patroni(boolean paused, String state, boolean pendingRestart) {
+    return new ManagerStatus(
         paused,
         List.of(
             new Member("alpha", "leader", "running", null, false),
@@ -77,8 +77,8 @@ class ReadinessTableTest {
         null);
   }
 
-  private static PatroniCluster cloudNativePg(boolean paused) {
-    return new PatroniCluster(paused, List.of(), null, null, FailoverManager.CLOUDNATIVEPG, null);
+  private static ManagerStatus cloudNativePg(boolean paused) {
+    return new ManagerStatus(paused, List.of(), null, null, FailoverManager.CLOUDNATIVEPG, null);
   }
 
   private static Stream<Case> cases() {
@@ -144,7 +144,7 @@ class ReadinessTableTest {
         new Case(it -> it.patroni(cloudNativePg(false)), "cloudnativepg"),
         new Case(it -> it.patroni(cloudNativePg(true)), "cloudnativepg-paused", "cloudnativepg"),
         new Case(
-            it -> it.patroni(PatroniCluster.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")),
+            it -> it.patroni(ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")),
             "cloudnativepg-unavailable",
             "cloudnativepg"),
         new Case(
@@ -152,12 +152,12 @@ class ReadinessTableTest {
             "cloudnativepg-undeclared",
             "managed-elsewhere"),
         new Case(
-            it -> it.patroni(PatroniCluster.unresponsive("nobody answers")),
+            it -> it.patroni(ManagerStatus.unresponsive("nobody answers")),
             "patroni-silent",
             "patroni"),
         new Case(it -> it.patroni(patroni(true, "streaming", false)), "patroni-paused", "patroni"),
         new Case(
-            it -> it.patroni(new PatroniCluster(false, List.of(), null, "Access is denied")),
+            it -> it.patroni(new ManagerStatus(false, List.of(), null, "Access is denied")),
             "patroni-denied",
             "patroni"),
         new Case(

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -106,20 +106,20 @@ class ClusterSupervisorYieldingTest {
     }
   }
 
-  private static final class UnconfiguredPatroni implements PatroniClient {
+  private static final class UnconfiguredPatroni implements ManagerClient {
     @Override
     public boolean manages(ClusterId cluster) {
       return true;
     }
 
     @Override
-    public PatroniCluster status(Cluster cluster) {
-      return new PatroniCluster(false, List.of(), null);
+    public ManagerStatus status(Cluster cluster) {
+      return new ManagerStatus(false, List.of(), null);
     }
 
     @Override
-    public PatroniResponse changeLeader(
-        Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
+    public ManagerResponse changeLeader(
+        Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
       throw new AssertionError("there is nobody to switch over to");
     }
   }

@@ -30,7 +30,7 @@ import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -170,7 +170,7 @@ public final class SupervisorFixture
         emitter,
         this,
         StepTimeouts.DEFAULT,
-        PatroniClient.NONE,
+        ManagerClient.NONE,
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,

@@ -30,7 +30,7 @@ import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.api.ApprovalService;
@@ -200,7 +200,7 @@ public final class FailoverAssembly {
   private final ReplicationSlotReconciler slotReconciler;
   private final OwnershipStore ownershipStore;
   private final PatroniRestClient patroni;
-  private final PatroniClient managers;
+  private final ManagerClient managers;
   private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
   private final LogicalSlotReconciler logicalSlots;
@@ -596,15 +596,13 @@ public final class FailoverAssembly {
     if (!patroni.manages(cluster.id())) {
       return;
     }
-    PatroniClient.PatroniResponse patroniResponse = patroni.pause(cluster, ordered.paused());
-    if (!patroniResponse.done()) {
+    ManagerClient.ManagerResponse response = patroni.pause(cluster, ordered.paused());
+    if (!response.done()) {
       throw new InventoryConflictException(
           "",
           "Patroni was not %s: %s. If Patroni no longer manages %s, clear the cluster's patroni field first."
               .formatted(
-                  ordered.paused() ? "paused" : "resumed",
-                  patroniResponse.words(),
-                  cluster.name()));
+                  ordered.paused() ? "paused" : "resumed", response.words(), cluster.name()));
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.ReplicaTopology;
-import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -73,7 +73,7 @@ final class CloudNativePgApiServerIT {
       }
       assertThat(east.patch(rollback))
           .isEqualTo(
-              new PatroniResponse(false, true, "the Kubernetes API did not respond within 5 s"));
+              new ManagerResponse(false, true, "the Kubernetes API did not respond within 5 s"));
     } finally {
       controlPlane.destroy();
       controlPlane.waitFor();

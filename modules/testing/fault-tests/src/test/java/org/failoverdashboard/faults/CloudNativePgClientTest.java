@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ final class CloudNativePgClientTest {
   @Test
   void switchoverSetsTheTargetAndKeepsOtherConditions() throws InterruptedException {
     assertThat(east.switchOver(east.status()))
-        .isEqualTo(PatroniResponse.inProgress("the switchover to east-2 was requested"));
+        .isEqualTo(ManagerResponse.inProgress("the switchover to east-2 was requested"));
     assertThat(kubernetes.text("east", "/status/targetPrimary")).isEqualTo("east-2");
     assertThat(kubernetes.text("east", "/status/targetPrimaryTimestamp"))
         .matches(".*T.{8}\\.\\d{6}Z");
@@ -67,7 +67,7 @@ final class CloudNativePgClientTest {
   @Test
   void givesUpAfterThreeConflicts() throws InterruptedException {
     kubernetes.beforePatch = () -> kubernetes.set("east", "/metadata/labels", "team", "billing");
-    PatroniResponse response = east.switchOver(east.status());
+    ManagerResponse response = east.switchOver(east.status());
     assertThat(response.begun()).isFalse();
     assertThat(response.words()).contains("409");
     assertThat(kubernetes.patches).hasSize(3);
@@ -85,13 +85,13 @@ final class CloudNativePgClientTest {
   void timeoutLeavesTheResultOpenAndIsNotRetried() throws InterruptedException {
     kubernetes.respondsToPatches = false;
     assertThat(east.switchOver(east.status()))
-        .isEqualTo(PatroniResponse.inProgress("the Kubernetes API did not respond within 5 s"));
+        .isEqualTo(ManagerResponse.inProgress("the Kubernetes API did not respond within 5 s"));
     assertThat(kubernetes.patches).hasSize(1);
   }
 
   @Test
   void reportsMissingPermissionsInAdvance() throws InterruptedException {
-    PatroniCluster checked = east.status();
+    ManagerStatus checked = east.status();
     kubernetes.forbidden.add("east");
     assertThat(east.topology().blocker()).contains("403");
     assertThat(east.status().denial()).as("a switchover within the cluster").isNull();

@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ReplicaTopology;
-import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
 import org.failoverdashboard.failover.internal.kubernetes.CloudNativePgClient;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
@@ -54,20 +54,20 @@ final class CloudNativePgFixture {
             new SystemTime());
   }
 
-  PatroniCluster status() throws InterruptedException {
+  ManagerStatus status() throws InterruptedException {
     return client.status(cluster);
   }
 
   ReplicaTopology topology() throws InterruptedException {
-    PatroniCluster status = status();
+    ManagerStatus status = status();
     return Objects.requireNonNull(status.topology(), status.silence());
   }
 
-  PatroniResponse switchOver(PatroniCluster checked) throws InterruptedException {
+  ManagerResponse switchOver(ManagerStatus checked) throws InterruptedException {
     return client.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, checked, standby);
   }
 
-  PatroniResponse patch(Map<String, @Nullable Object> patch) throws InterruptedException {
+  ManagerResponse patch(Map<String, @Nullable Object> patch) throws InterruptedException {
     return client.patchConfig(cluster, null, patch);
   }
 }

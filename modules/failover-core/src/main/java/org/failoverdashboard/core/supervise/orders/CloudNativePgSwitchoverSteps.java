@@ -2,7 +2,7 @@ package org.failoverdashboard.core.supervise.orders;
 
 import java.time.Duration;
 import java.util.Map;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ReplicaTopology;
 import org.failoverdashboard.core.api.ReplicaTopology.DemotionToken;
 import org.failoverdashboard.core.domain.CloudNativePgRules;
@@ -46,8 +46,8 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
   }
 
   private @Nullable Map<String, @Nullable Object> demotion() throws InterruptedException {
-    PatroniCluster successor = status(standby);
-    PatroniCluster current = status(main);
+    ManagerStatus successor = status(standby);
+    ManagerStatus current = status(main);
     ReplicaTopology from = current.topology();
     ReplicaTopology to = successor.topology();
     if (from == null || to == null) {
@@ -61,7 +61,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
 
   private boolean isReadyForPromotion() throws InterruptedException {
     reportOutage();
-    PatroniCluster successor = status(standby);
+    ManagerStatus successor = status(standby);
     DemotionToken token = tokenFor(successor.topology());
     ClusterObservations seen = seen(standby);
     return token != null
@@ -75,7 +75,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
             .isPresent();
   }
 
-  private static boolean isChangeable(PatroniCluster status) {
+  private static boolean isChangeable(ManagerStatus status) {
     ReplicaTopology topology = status.topology();
     return status.denial() == null && topology != null && topology.blocker() == null;
   }

@@ -4,7 +4,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
@@ -101,14 +101,14 @@ final class ClusterSwitchoverRunner {
       long token)
       throws FailoverLogException, InterruptedException {
     Cluster main = snapshot.observations().cluster();
-    PatroniCluster says = supervisorContext.patroni().status(main);
-    PatroniCluster other = supervisorContext.patroni().status(standby.cluster());
+    ManagerStatus says = supervisorContext.managers().status(main);
+    ManagerStatus other = supervisorContext.managers().status(standby.cluster());
     Decision decision = ClusterSwitchoverRules.decide(snapshot, says, new Side(standby, other));
     // Only a Patroni switchover changes the upstream and may have to restore it.
     PatroniStandbyConfig before =
         says.manager() == FailoverManager.CLOUDNATIVEPG
             ? new PatroniStandbyConfig(null, null, null)
-            : PatroniStandbyConfig.of(supervisorContext.patroni().config(standby.cluster()))
+            : PatroniStandbyConfig.of(supervisorContext.managers().config(standby.cluster()))
                 .orElse(null);
     Node leader = says.leader(main).orElse(null);
     if (decision.outcome() == DecisionOutcome.REFUSE) {
@@ -126,7 +126,7 @@ final class ClusterSwitchoverRunner {
   private ClusterSwitchoverSteps steps(
       PendingOperation ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
     var start = new ClusterSwitchoverSteps.Start(ordered, standby, at, open, token);
-    return switch (supervisorContext.patroni().manager(ordered.cluster())) {
+    return switch (supervisorContext.managers().manager(ordered.cluster())) {
       case PATRONI -> new PatroniSwitchoverSteps(supervisorContext, state, start);
       case CLOUDNATIVEPG -> new CloudNativePgSwitchoverSteps(supervisorContext, state, start);
     };

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -65,6 +65,9 @@ abstract class ClusterSwitchoverSteps {
 
   /** The operation with its recorded step. */
   private PendingOperation ordered;
+
+  /** A remark with the manager's error if it did not accept the last change. */
+  private String rejection = "";
 
   private String givenUp = "the switchover was abandoned";
 
@@ -127,12 +130,12 @@ abstract class ClusterSwitchoverSteps {
     at = at.at(reached ? next : Step.BACK);
     givenUp =
         !reached && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), at.leader())
-            ? supervisorContext.patroni().manager(main).displayName()
+            ? supervisorContext.managers().manager(main).displayName()
                 + " changed the primary of "
                 + seen(main).cluster().name()
                 + " during the switchover"
-            : "%s %s within %d s"
-                .formatted(seen(standby).cluster().name(), otherwise, limit.toSeconds());
+            : "%s %s within %d s%s"
+                .formatted(seen(standby).cluster().name(), otherwise, limit.toSeconds(), rejection);
   }
 
   ClusterObservations seen(ClusterId cluster) {
@@ -140,7 +143,7 @@ abstract class ClusterSwitchoverSteps {
   }
 
   Side mainSide() throws InterruptedException {
-    PatroniCluster status = status(main);
+    ManagerStatus status = status(main);
     return new Side(seen(main), status);
   }
 
@@ -234,7 +237,7 @@ abstract class ClusterSwitchoverSteps {
     }
     String why =
         stray == null
-            ? seen(cluster).cluster().name() + " does not accept writes"
+            ? seen(cluster).cluster().name() + " does not accept writes" + rejection
             : stray.name() + " unexpectedly accepts writes";
     state.blocked(open, ClusterSwitchoverRules.RULE, why);
     state.store(open);
@@ -285,7 +288,7 @@ abstract class ClusterSwitchoverSteps {
   private boolean send(ClusterId cluster, Change change)
       throws FailoverLogException, InterruptedException {
     Cluster of = seen(cluster).cluster();
-    Node leader = supervisorContext.patroni().status(of).leader(of).orElse(null);
+    Node leader = supervisorContext.managers().status(of).leader(of).orElse(null);
     Map<String, @Nullable Object> config = change.patch();
     if (config == null || config.isEmpty()) {
       return config != null;
@@ -293,9 +296,16 @@ abstract class ClusterSwitchoverSteps {
     long before = supervisorContext.time().nanoTime();
     supervisorContext.records().intend(ordered, at, token);
     ordered = ordered.at(at);
-    return supervisorContext.time().nanoTime() - before
-            < supervisorContext.patience().intent().toNanos()
-        && supervisorContext.patroni().patchConfig(of, leader, config).done();
+    if (supervisorContext.time().nanoTime() - before
+        >= supervisorContext.patience().intent().toNanos()) {
+      return false;
+    }
+    var response = supervisorContext.managers().patchConfig(of, leader, config);
+    rejection =
+        response.done()
+            ? ""
+            : " (a request for %s failed: %s)".formatted(of.name(), response.words());
+    return response.done();
   }
 
   private void end(DecisionOutcome outcome, String words) throws FailoverLogException {
@@ -304,8 +314,8 @@ abstract class ClusterSwitchoverSteps {
         .recordResult(ordered, ClusterSwitchoverRules.result(outcome, words), token);
   }
 
-  PatroniCluster status(ClusterId cluster) throws InterruptedException {
-    return supervisorContext.patroni().status(seen(cluster).cluster());
+  ManagerStatus status(ClusterId cluster) throws InterruptedException {
+    return supervisorContext.managers().status(seen(cluster).cluster());
   }
 
   void reportOutage() {

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -72,9 +72,12 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
     boolean released =
         slot == null
             || until(
-                SETTLING, main, Map.of(), () -> !supervisorContext.patroni().config(old).isEmpty());
+                SETTLING,
+                main,
+                Map.of(),
+                () -> !supervisorContext.managers().config(old).isEmpty());
     Map<String, @Nullable Object> release =
-        at.before().release(supervisorContext.patroni().config(old)).orElse(null);
+        at.before().release(supervisorContext.managers().config(old)).orElse(null);
     if (release != null) {
       released = until(SETTLING, main, release, () -> true);
     }
@@ -101,7 +104,7 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
   private boolean stillLeads() throws InterruptedException {
     Cluster cluster = seen(main).cluster();
     return supervisorContext
-        .patroni()
+        .managers()
         .status(cluster)
         .leader(cluster)
         .filter(node -> node.id().equals(at.leader()))
@@ -110,7 +113,7 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
 
   private List<Node> leaderFirst() throws InterruptedException {
     Cluster cluster = seen(standby).cluster();
-    Node leader = supervisorContext.patroni().status(cluster).leader(cluster).orElse(null);
+    Node leader = supervisorContext.managers().status(cluster).leader(cluster).orElse(null);
     return cluster.nodes().stream()
         .sorted(Comparator.comparing(node -> !node.equals(leader)))
         .toList();
@@ -125,7 +128,7 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
   /** Returns only the node that Patroni would promote; none if Patroni is paused or unavailable. */
   private ClusterObservations promotionTarget() throws InterruptedException {
     ClusterObservations seen = seen(standby);
-    PatroniCluster says = supervisorContext.patroni().status(seen.cluster());
+    ManagerStatus says = supervisorContext.managers().status(seen.cluster());
     return new ClusterObservations(
         seen.cluster(),
         says.leader(seen.cluster()).filter(_ -> !says.paused()).stream()

@@ -5,20 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.ReplicaTopology;
 import org.failoverdashboard.core.api.ReplicaTopology.DemotionToken;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   private static final String DEMOTION =
@@ -31,6 +36,7 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   private @Nullable DemotionToken token;
   private @Nullable String westBlocker;
   private boolean demoting;
+  private boolean rejects;
 
   private static String name(Cluster cluster) {
     return cluster.node("delta").isPresent() ? "west" : "east";
@@ -42,7 +48,7 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   }
 
   @Override
-  public PatroniCluster status(Cluster cluster) {
+  public ManagerStatus status(Cluster cluster) {
     boolean east = name(cluster).equals("east");
     ReplicaTopology topology =
         new ReplicaTopology(
@@ -60,14 +66,17 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
             "running",
             null,
             false);
-    return new PatroniCluster(
+    return new ManagerStatus(
         false, List.of(leader), null, null, FailoverManager.CLOUDNATIVEPG, topology);
   }
 
   @Override
-  public PatroniResponse patchConfig(
+  public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, Object> config) {
     String patch = name(cluster) + " " + config.get("spec");
+    if (rejects) {
+      return new ManagerResponse(false, false, "denied by a policy");
+    }
     told.add(patch);
     switch (patch) {
       case DEMOTION -> demote();
@@ -83,7 +92,7 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
       default -> throw new AssertionError(patch);
     }
     upon.getOrDefault(patch, () -> {}).run();
-    return new PatroniResponse(!notTaken.containsKey(patch), true, "timeout");
+    return new ManagerResponse(!notTaken.containsKey(patch), true, "timeout");
   }
 
   private void demote() {
@@ -149,6 +158,40 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
     primaries.put("east", "east");
     carryOut(Step.PROMOTED);
     assertThat(told).isEmpty();
+  }
+
+  @Test
+  void reportsWhyTheDemotionWasRejected() throws InterruptedException {
+    rejects = true;
+    carryOut(null);
+    assertThat(room.events.getLast().reason()).contains("denied by a policy");
+    assertThat(room.records.open).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"east", "west"})
+  void withdrawsThePrimaryOnlyAfterAManualHandover(String primaryCluster)
+      throws InterruptedException {
+    primaries.put("east", primaryCluster);
+    room.seen.streams("alpha", 1100, 2, "west-rw");
+    ClusterObservations other = west.writes("delta", 1100, 2).observations();
+    Cluster named =
+        new Cluster(
+            new ClusterId(new UUID(0, 2)),
+            "west",
+            Policy.DEFAULT,
+            other.cluster().nodes(),
+            1,
+            null,
+            false,
+            1);
+    room.fleet.add(
+        new ClusterObserved(
+            new ClusterObservations(named, other.nodes()), room.observed().diagnosis()));
+
+    room.supervisor(context()).evaluate();
+
+    assertThat(room.records.log.contains("withdraw")).isEqualTo(primaryCluster.equals("west"));
   }
 
   @Test

@@ -13,8 +13,8 @@ import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.SlotHandover;
@@ -32,7 +32,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Alpha leads the main cluster, delta its standby cluster; the Patroni of both is played here. */
-abstract class TwoClusters implements PatroniClient {
+abstract class TwoClusters implements ManagerClient {
   private static final ClusterId WEST = new ClusterId(new UUID(0, 2));
   private static final PatroniStandbyConfig BEFORE =
       new PatroniStandbyConfig("vip", "5432", "away");
@@ -83,11 +83,11 @@ abstract class TwoClusters implements PatroniClient {
   }
 
   @Override
-  public PatroniCluster status(Cluster cluster) {
+  public ManagerStatus status(Cluster cluster) {
     boolean away = isWest(cluster);
     String leader = away ? "delta" : mainLeader;
     String role = away || mainDemoted ? "standby_leader" : "leader";
-    return new PatroniCluster(
+    return new ManagerStatus(
         paused && away, List.of(new Member(leader, role, "running", null, false)), null);
   }
 
@@ -96,8 +96,8 @@ abstract class TwoClusters implements PatroniClient {
   }
 
   @Override
-  public PatroniResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
+  public ManagerResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
     throw new AssertionError("it is told by its configuration");
   }
 
@@ -114,14 +114,14 @@ abstract class TwoClusters implements PatroniClient {
 
   /** As Patroni does what it is told, at once. */
   @Override
-  public PatroniResponse patchConfig(
+  public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, Object> config) {
     assertThat(first).isNotNull();
     String what = (isWest(cluster) ? "west " : "main ") + new TreeMap<>(config);
     List<Duration> inVain = notTaken.get(what);
     if (inVain != null) {
       inVain.add(time.waited());
-      return new PatroniResponse(false, false, "no answer");
+      return new ManagerResponse(false, false, "no answer");
     }
     told.add(what);
     switch (what) {
@@ -143,27 +143,29 @@ abstract class TwoClusters implements PatroniClient {
         room.seen.observations().node(room.seen.node("alpha").id()).orElseThrow().acceptsWrites()
             && west.observations().nodes().getFirst().acceptsWrites();
     assertThat(both).as("both take writes").isFalse();
-    return new PatroniResponse(true, true, "");
+    return new ManagerResponse(true, true, "");
+  }
+
+  SupervisorContext context() {
+    return new SupervisorContext(
+        room,
+        room.records,
+        room.records,
+        room.servers,
+        room,
+        room.emitter(),
+        time,
+        StepTimeouts.DEFAULT,
+        this,
+        Poolers.NONE,
+        HookRunner.NONE,
+        SlotHandover.Factory.NONE,
+        SupervisorContext.ErrorListener.NONE);
   }
 
   void carryOut(@Nullable Step recorded) throws InterruptedException {
-    SupervisorContext supervisorContext =
-        new SupervisorContext(
-            room,
-            room.records,
-            room.records,
-            room.servers,
-            room,
-            room.emitter(),
-            time,
-            StepTimeouts.DEFAULT,
-            this,
-            Poolers.NONE,
-            HookRunner.NONE,
-            SlotHandover.Factory.NONE,
-            SupervisorContext.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
-    ClusterSupervisor supervisor = room.supervisor(supervisorContext);
+    ClusterSupervisor supervisor = room.supervisor(context());
     supervisor.submit(
         new PendingOperation(
             new UUID(0, 7),

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.internal.kubernetes.KubernetesApi.RequestException;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and patches the CloudNativePG resource of a cluster. */
-public final class CloudNativePgClient implements PatroniClient {
+public final class CloudNativePgClient implements ManagerClient {
   /** The resource's owner sets this, so that an inventory edit alone gives no control over it. */
   private static final String ANNOTATION = "failover-dashboard/cluster";
 
@@ -57,13 +57,13 @@ public final class CloudNativePgClient implements PatroniClient {
    * Also sends empty dry runs, which reveal a missing permission or a failing admission webhook.
    */
   @Override
-  public PatroniCluster status(Cluster cluster) throws InterruptedException {
+  public ManagerStatus status(Cluster cluster) throws InterruptedException {
     try {
       send(cluster, STATUS + DRY_RUN, Map.of());
       CloudNativePgResource resource = read(cluster);
       return resource.status(cluster, resource.isDistributed() ? specError(cluster) : null);
     } catch (RequestException failed) {
-      return PatroniCluster.unresponsive(FailoverManager.CLOUDNATIVEPG, failed.reason);
+      return ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, failed.reason);
     }
   }
 
@@ -78,44 +78,44 @@ public final class CloudNativePgClient implements PatroniClient {
 
   /** Repeats the request only after a conflict, and only while the checked state still holds. */
   @Override
-  public PatroniResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+  public ManagerResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
       throws InterruptedException {
     String pod = known.member(Objects.requireNonNull(target)).orElseThrow().name();
     for (int attempt = 1; ; attempt++) {
       boolean sent = false;
       try {
         CloudNativePgResource resource = read(cluster);
-        PatroniCluster now = resource.status(cluster, null);
+        ManagerStatus now = resource.status(cluster, null);
         if (now.denial() != null || !now.members().equals(known.members())) {
-          return new PatroniResponse(
+          return new ManagerResponse(
               false,
               false,
               "the cluster changed after the safety checks; check its state and request the switchover again");
         }
         sent = true;
         send(cluster, STATUS + APPLY, resource.switchover(pod, time.now()));
-        return PatroniResponse.inProgress("the switchover to " + pod + " was requested");
+        return ManagerResponse.inProgress("the switchover to " + pod + " was requested");
       } catch (RequestException failed) {
         if (sent && failed.kind == RequestException.Kind.UNKNOWN) {
-          return PatroniResponse.inProgress(failed.reason);
+          return ManagerResponse.inProgress(failed.reason);
         }
         if (failed.kind != RequestException.Kind.CONFLICT || attempt == MAX_ATTEMPTS) {
-          return new PatroniResponse(false, false, failed.reason);
+          return new ManagerResponse(false, false, failed.reason);
         }
       }
     }
   }
 
   @Override
-  public PatroniResponse patchConfig(
+  public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
     try {
       send(cluster, APPLY, config);
-      return new PatroniResponse(true, true, "the resource was updated");
+      return new ManagerResponse(true, true, "the resource was updated");
     } catch (RequestException failed) {
-      return new PatroniResponse(
+      return new ManagerResponse(
           false, failed.kind == RequestException.Kind.UNKNOWN, failed.reason);
     }
   }

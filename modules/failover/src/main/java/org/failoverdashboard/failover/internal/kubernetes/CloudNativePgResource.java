@@ -16,8 +16,8 @@ import java.util.Set;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.ReplicaTopology;
 import org.failoverdashboard.core.api.ReplicaTopology.DemotionToken;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -55,10 +55,10 @@ record CloudNativePgResource(JsonNode json) {
   /**
    * @param specError why the spec cannot be patched; null if it can
    */
-  PatroniCluster status(Cluster cluster, @Nullable String specError) {
+  ManagerStatus status(Cluster cluster, @Nullable String specError) {
     List<Member> members =
         texts("/status/instanceNames").stream().map(pod -> member(pod, cluster)).toList();
-    return new PatroniCluster(
+    return new ManagerStatus(
         isPaused(),
         members,
         null,

@@ -30,7 +30,7 @@ import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
@@ -65,7 +65,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   private final MonitoringService watches;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
-  private final PatroniClient patroniClient;
+  private final ManagerClient managerClient;
   private final RegionMoveStore store;
   private final EventEmitter emitter;
   private final IdGenerator idGenerator;
@@ -75,7 +75,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
       MonitoringService watches,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
-      PatroniClient patroniClient,
+      ManagerClient managerClient,
       RegionMoveStore store,
       EventEmitter emitter,
       IdGenerator idGenerator) {
@@ -83,7 +83,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     this.watches = watches;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
-    this.patroniClient = patroniClient;
+    this.managerClient = managerClient;
     this.store = store;
     this.emitter = emitter;
     this.idGenerator = idGenerator;
@@ -164,14 +164,14 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     if (lost) {
       decision =
           ReadinessRules.predict(supposed(seen, closed), preflightChecks.cached(home.cluster()));
-    } else if (patroniClient.manages(cluster.id())
+    } else if (managerClient.manages(cluster.id())
         && !usesDrill(request.kind(), request.drill(), cluster)) {
       decision =
           PatroniRules.decide(
               supposed(seen, closed),
               DecisionOutcome.SWITCH_OVER,
               request.kind() == Kind.RETURN ? home.node() : null,
-              OperationPreview.patroniStatus(patroniClient, cluster));
+              OperationPreview.managerStatus(managerClient, cluster));
     } else {
       decision = switchOver(request.kind(), request.drill(), home, seen, closed);
     }
@@ -216,8 +216,8 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     if (!usesDrill(kind, drill, seen.observations().cluster())) {
       return SwitchoverRules.decide(supposed, target, readiness);
     }
-    return patroniClient.manages(home.cluster())
-        ? PatroniRules.drill(supposed, patroniClient.manager(home.cluster()))
+    return managerClient.manages(home.cluster())
+        ? PatroniRules.drill(supposed, managerClient.manager(home.cluster()))
         : SwitchoverRules.drill(supposed, target, readiness);
   }
 
@@ -228,7 +228,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   boolean usesDrill(Kind kind, boolean drill, Cluster cluster) {
     return drill
         && (kind == Kind.EVACUATE
-            || cluster.policy().drillsAllowed() && !patroniClient.manages(cluster.id()));
+            || cluster.policy().drillsAllowed() && !managerClient.manages(cluster.id()));
   }
 
   private void requireOpen(List<String> regions) {

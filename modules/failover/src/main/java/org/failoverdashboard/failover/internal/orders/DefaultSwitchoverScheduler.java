@@ -31,7 +31,7 @@ import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
@@ -72,7 +72,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private final MonitoringService watches;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
-  private final PatroniClient patroniClient;
+  private final ManagerClient managerClient;
   private final Leadership leadership;
   private final DefaultOperationService orders;
   private final SwitchoverPermission switchoverPermission;
@@ -105,7 +105,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       MonitoringService watches,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
-      PatroniClient patroniClient,
+      ManagerClient managerClient,
       Leadership leadership,
       DefaultOperationService orders,
       SwitchoverPermission switchoverPermission,
@@ -118,7 +118,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     this.watches = watches;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
-    this.patroniClient = patroniClient;
+    this.managerClient = managerClient;
     this.leadership = leadership;
     this.orders = orders;
     this.switchoverPermission = switchoverPermission;
@@ -386,7 +386,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    * clusters when their time has come: that goes over the network.
    */
   private @Nullable String obstacle(Stored each) {
-    if (patroniClient.manages(each.cluster())) {
+    if (managerClient.manages(each.cluster())) {
       return null;
     }
     return watches

@@ -6,8 +6,8 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
-import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.AdoptionRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
@@ -18,7 +18,7 @@ import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -33,17 +33,17 @@ public final class OperationPreview implements DefaultOperationService.Preview {
   private final MonitoringService watches;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
-  private final PatroniClient patroniClient;
+  private final ManagerClient managerClient;
 
   public OperationPreview(
       MonitoringService watches,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
-      PatroniClient patroniClient) {
+      ManagerClient managerClient) {
     this.watches = watches;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
-    this.patroniClient = patroniClient;
+    this.managerClient = managerClient;
   }
 
   @Override
@@ -55,21 +55,21 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     if (successor != null) {
       return ClusterSwitchoverRules.decide(
           snapshot,
-          patroniStatus(patroniClient, cluster),
-          new Side(seen(successor).observations(), patroniStatus(patroniClient, successor)));
+          managerStatus(managerClient, cluster),
+          new Side(seen(successor).observations(), managerStatus(managerClient, successor)));
     }
-    if (patroniClient.manages(cluster.id())) {
+    if (managerClient.manages(cluster.id())) {
       switch (request.kind()) {
         case SWITCHOVER -> {
           return PatroniRules.decide(
-              snapshot, DecisionOutcome.SWITCH_OVER, target, patroniStatus(patroniClient, cluster));
+              snapshot, DecisionOutcome.SWITCH_OVER, target, managerStatus(managerClient, cluster));
         }
         case FAILOVER -> {
           return PatroniRules.decide(
-              snapshot, DecisionOutcome.FAIL_OVER, target, patroniStatus(patroniClient, cluster));
+              snapshot, DecisionOutcome.FAIL_OVER, target, managerStatus(managerClient, cluster));
         }
         case DRILL -> {
-          return PatroniRules.drill(snapshot, patroniClient.manager(cluster.id()));
+          return PatroniRules.drill(snapshot, managerClient.manager(cluster.id()));
         }
         case ADOPT, COMMIT_ALONE -> {}
       }
@@ -97,13 +97,13 @@ public final class OperationPreview implements DefaultOperationService.Preview {
             new NotInInventoryException("Cluster " + cluster.name() + " is not monitored yet."));
   }
 
-  public static PatroniCluster patroniStatus(PatroniClient patroniClient, Cluster cluster) {
+  public static ManagerStatus managerStatus(ManagerClient managerClient, Cluster cluster) {
     try {
-      return patroniClient.status(cluster);
+      return managerClient.status(cluster);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      return PatroniCluster.unresponsive(
-          patroniClient.manager(cluster.id()), "this instance is shutting down");
+      return ManagerStatus.unresponsive(
+          managerClient.manager(cluster.id()), "this instance is shutting down");
     }
   }
 

@@ -24,7 +24,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
@@ -36,7 +36,7 @@ import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
@@ -98,7 +98,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final Function<ClusterObserved, DecisionSnapshot> situation;
   private final DeploymentFacts deploymentFacts;
   private final Function<ClusterId, OwnershipRecord> titles;
-  private final PatroniClient patroniClient;
+  private final ManagerClient managerClient;
   private final BiPredicate<ClusterObserved, OwnershipResolver> holds;
   private final Leadership leadership;
   private final EventEmitter emitter;
@@ -126,7 +126,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       Function<ClusterObserved, DecisionSnapshot> situation,
       DeploymentFacts deploymentFacts,
       Function<ClusterId, OwnershipRecord> titles,
-      PatroniClient patroniClient,
+      ManagerClient managerClient,
       BiPredicate<ClusterObserved, OwnershipResolver> holds,
       Leadership leadership,
       EventEmitter emitter,
@@ -138,7 +138,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     this.situation = situation;
     this.deploymentFacts = deploymentFacts;
     this.titles = titles;
-    this.patroniClient = patroniClient;
+    this.managerClient = managerClient;
     this.holds = holds;
     this.leadership = leadership;
     this.emitter = emitter;
@@ -268,7 +268,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   @Override
   public Readiness cached(ClusterId cluster) {
     Readiness last = latest(cluster).orElse(Readiness.CLEAR);
-    return patroniClient.manages(cluster) ? last.asMonitorOnly() : last;
+    return managerClient.manages(cluster) ? last.asMonitorOnly() : last;
   }
 
   /** Returns the last known ownership; empty before the first check. */
@@ -313,7 +313,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   @Override
   public Readiness recent(ClusterObserved seen) throws InterruptedException {
-    if (patroniClient.manages(id(seen))) {
+    if (managerClient.manages(id(seen))) {
       return latest(id(seen)).filter(Readiness::watchedOnly).orElseGet(() -> ofDeclared(seen));
     }
     // Another installation writes its marker just before it starts an operation.
@@ -327,9 +327,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private Readiness ofDeclared(ClusterObserved seen) {
     List<ServerInspection> servers =
         ownership(id(seen)).map(OwnershipResolver::servers).orElse(List.of());
-    PatroniCluster unasked =
-        PatroniCluster.unresponsive(
-            patroniClient.manager(id(seen)),
+    ManagerStatus unasked =
+        ManagerStatus.unresponsive(
+            managerClient.manager(id(seen)),
             "it was just configured and has not been contacted yet");
     OwnershipResolver acts = new OwnershipResolver(servers, titles.apply(id(seen)), unasked);
     return ReadinessTable.of(situation.apply(seen), deploymentFacts, acts, time.now());
@@ -395,7 +395,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return new OwnershipResolver(
             List.copyOf(servers),
             entitling.apply(titles.apply(cluster.id())),
-            patroniClient.manages(cluster.id()) ? patroniClient.status(cluster) : null)
+            managerClient.manages(cluster.id()) ? managerClient.status(cluster) : null)
         .withLastKnownOwner(ownership(cluster.id()));
   }
 

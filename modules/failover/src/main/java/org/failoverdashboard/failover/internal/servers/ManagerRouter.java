@@ -3,24 +3,24 @@ package org.failoverdashboard.failover.internal.servers;
 import java.util.Map;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Sends each call to the client of the cluster's failover manager. */
-public final class ManagerRouter implements PatroniClient {
-  private final PatroniClient patroni;
-  private final PatroniClient cloudNativePg;
+public final class ManagerRouter implements ManagerClient {
+  private final ManagerClient patroni;
+  private final ManagerClient cloudNativePg;
 
-  public ManagerRouter(PatroniClient patroni, PatroniClient cloudNativePg) {
+  public ManagerRouter(ManagerClient patroni, ManagerClient cloudNativePg) {
     this.patroni = patroni;
     this.cloudNativePg = cloudNativePg;
   }
 
-  private PatroniClient of(ClusterId cluster) {
+  private ManagerClient of(ClusterId cluster) {
     return cloudNativePg.manages(cluster) ? cloudNativePg : patroni;
   }
 
@@ -35,13 +35,13 @@ public final class ManagerRouter implements PatroniClient {
   }
 
   @Override
-  public PatroniCluster status(Cluster cluster) throws InterruptedException {
+  public ManagerStatus status(Cluster cluster) throws InterruptedException {
     return of(cluster.id()).status(cluster);
   }
 
   @Override
-  public PatroniResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+  public ManagerResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
       throws InterruptedException {
     return of(cluster.id()).changeLeader(cluster, wanted, known, target);
   }
@@ -52,7 +52,7 @@ public final class ManagerRouter implements PatroniClient {
   }
 
   @Override
-  public PatroniResponse patchConfig(
+  public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
     return of(cluster.id()).patchConfig(cluster, first, config);

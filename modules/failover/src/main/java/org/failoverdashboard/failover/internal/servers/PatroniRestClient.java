@@ -30,9 +30,9 @@ import org.failoverdashboard.common.network.ForbiddenAddresses;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * A client for the Patroni REST API. Any member responds for the whole cluster. Requests go only to
  * declared nodes, without redirects or proxies.
  */
-public final class PatroniRestClient implements PatroniClient {
+public final class PatroniRestClient implements ManagerClient {
 
   private static final Duration QUESTION = Duration.ofSeconds(5);
 
@@ -102,12 +102,12 @@ public final class PatroniRestClient implements PatroniClient {
 
   /** {@code GET /cluster}. */
   @Override
-  public PatroniCluster status(Cluster cluster) throws InterruptedException {
+  public ManagerStatus status(Cluster cluster) throws InterruptedException {
     return switch (send(cluster, primaryFirst(cluster), "GET", CLUSTER, null, QUESTION)) {
-      case NoResponse(boolean _, String why) -> PatroniCluster.unresponsive(why);
+      case NoResponse(boolean _, String why) -> ManagerStatus.unresponsive(why);
       case Answered(Node node, int status, String body) when status == OK ->
           read(cluster, node, body);
-      case Answered answered -> PatroniCluster.unresponsive(describe(answered));
+      case Answered answered -> ManagerStatus.unresponsive(describe(answered));
     };
   }
 
@@ -127,17 +127,16 @@ public final class PatroniRestClient implements PatroniClient {
         : null;
   }
 
-  private PatroniCluster read(Cluster cluster, Node node, String body) throws InterruptedException {
+  private ManagerStatus read(Cluster cluster, Node node, String body) throws InterruptedException {
     try {
       JsonNode said = json.readTree(body);
       List<Member> members = new ArrayList<>();
       said.path("members").forEach(member -> members.add(member(member)));
       return members.isEmpty()
-          ? PatroniCluster.unresponsive("the response lists no members: " + shortened(body))
-          : new PatroniCluster(
-              said.path("pause").asBoolean(), members, null, denial(cluster, node));
+          ? ManagerStatus.unresponsive("the response lists no members: " + shortened(body))
+          : new ManagerStatus(said.path("pause").asBoolean(), members, null, denial(cluster, node));
     } catch (JsonProcessingException other) {
-      return PatroniCluster.unresponsive("the response is not from Patroni: " + shortened(body));
+      return ManagerStatus.unresponsive("the response is not from Patroni: " + shortened(body));
     }
   }
 
@@ -165,8 +164,8 @@ public final class PatroniRestClient implements PatroniClient {
    * leader, so it is never sent to the failed primary's host, which could process it much later.
    */
   @Override
-  public PatroniResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+  public ManagerResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
       throws InterruptedException {
     Map<String, @Nullable Object> body = new LinkedHashMap<>();
     boolean planned = wanted == DecisionOutcome.SWITCH_OVER;
@@ -183,7 +182,7 @@ public final class PatroniRestClient implements PatroniClient {
   }
 
   /** Pauses or resumes Patroni through {@code PATCH /config}. */
-  public PatroniResponse pause(Cluster cluster, boolean paused) throws InterruptedException {
+  public ManagerResponse pause(Cluster cluster, boolean paused) throws InterruptedException {
     Map<String, @Nullable Object> body = new HashMap<>();
     body.put("pause", paused ? Boolean.TRUE : null);
     return patchConfig(cluster, null, body);
@@ -206,7 +205,7 @@ public final class PatroniRestClient implements PatroniClient {
 
   /** {@code PATCH /config}. */
   @Override
-  public PatroniResponse patchConfig(
+  public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
     List<Node> nodes =
@@ -221,7 +220,7 @@ public final class PatroniRestClient implements PatroniClient {
    * ("status unknown"). It responds with 200 even if another member than the candidate took the
    * leader key.
    */
-  private static PatroniResponse answer(CallResult callResult) {
+  private static ManagerResponse answer(CallResult callResult) {
     return switch (callResult) {
       case Answered answered -> {
         boolean done = answered.status() == OK;
@@ -229,10 +228,10 @@ public final class PatroniRestClient implements PatroniClient {
         String message = describe(answered);
         yield (done && message.contains("\" instead of \""))
                 || (broken && !FAILURES.contains(message))
-            ? PatroniResponse.inProgress(message)
-            : new PatroniResponse(done, done || broken, message);
+            ? ManagerResponse.inProgress(message)
+            : new ManagerResponse(done, done || broken, message);
       }
-      case NoResponse(boolean sent, String why) -> new PatroniResponse(false, sent, why, sent);
+      case NoResponse(boolean sent, String why) -> new ManagerResponse(false, sent, why, sent);
     };
   }
 

@@ -20,13 +20,13 @@ import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
@@ -304,20 +304,20 @@ abstract class MovedClusters extends ThreeClusters {
   }
 
   /** It decides about some clusters, and does not answer. */
-  private final class Away implements PatroniClient {
+  private final class Away implements ManagerClient {
     @Override
     public boolean manages(ClusterId cluster) {
       return atPatroni.contains(cluster);
     }
 
     @Override
-    public PatroniCluster status(Cluster cluster) {
-      return PatroniCluster.unresponsive("it is away");
+    public ManagerStatus status(Cluster cluster) {
+      return ManagerStatus.unresponsive("it is away");
     }
 
     @Override
-    public PatroniResponse changeLeader(
-        Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
+    public ManagerResponse changeLeader(
+        Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
       throw new AssertionError("nothing is carried out here");
     }
   }

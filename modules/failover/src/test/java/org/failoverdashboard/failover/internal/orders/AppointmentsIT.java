@@ -25,7 +25,7 @@ import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
@@ -322,7 +322,7 @@ class AppointmentsIT extends LeaderClusterFixture {
             new FailoverCircuitBreaker(brake, List::of, lease, emitter, ADMIN, time),
             time),
         PreflightChecks.NONE,
-        PatroniClient.NONE,
+        ManagerClient.NONE,
         lease,
         orders(),
         switchoverPermission,

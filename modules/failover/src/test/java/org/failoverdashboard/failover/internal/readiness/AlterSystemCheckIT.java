@@ -25,7 +25,7 @@ import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.fixtures.NodeFixtures;
@@ -85,7 +85,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
             new DeploymentFacts(true, true, null),
             cluster -> OwnershipRecord.of(INSTALLATION),
-            PatroniClient.NONE,
+            ManagerClient.NONE,
             (cluster, acts) -> true,
             this,
             new EventEmitter(event -> {}, UUID::randomUUID, this),

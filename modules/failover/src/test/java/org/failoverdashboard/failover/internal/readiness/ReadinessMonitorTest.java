@@ -22,14 +22,14 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.GuardVeto;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.PatroniClient;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
@@ -207,7 +207,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
         new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, brake, this);
 
     Decision decision =
-        new OperationPreview(this, snapshotFactory, watch, PatroniClient.NONE)
+        new OperationPreview(this, snapshotFactory, watch, ManagerClient.NONE)
             .decide(
                 seen().observations().cluster(),
                 LeaderClusterFixture.switchover("beta", "why"),
@@ -260,20 +260,20 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     assertThat(asked).as("nobody waits for an answer").isEmpty();
   }
 
-  private final class DeclaredPatroni implements PatroniClient {
+  private final class DeclaredPatroni implements ManagerClient {
     @Override
     public boolean manages(ClusterId cluster) {
       return declared;
     }
 
     @Override
-    public PatroniCluster status(Cluster cluster) {
+    public ManagerStatus status(Cluster cluster) {
       throw new AssertionError("it need not answer");
     }
 
     @Override
-    public PatroniResponse changeLeader(
-        Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
+    public ManagerResponse changeLeader(
+        Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
       throw new AssertionError("nothing is ordered");
     }
   }

@@ -15,8 +15,8 @@ import javax.net.ssl.SSLContext;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.network.TrustedCertificates;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.fixtures.FixedInventory;
@@ -75,14 +75,14 @@ class PatroniClientCertificateTest {
     try (StandInPatroni patroni = StandInPatroni.verifyingClients(server, required)) {
       PatroniRestClient client = client(patroni, "s:t", () -> Optional.ofNullable(current.get()));
 
-      PatroniCluster without = client.status(CLUSTER);
+      ManagerStatus without = client.status(CLUSTER);
       assertThat(required ? without.silence() : without.denial())
           .contains("FAILOVER_PATRONI_CERTIFICATE_FILE");
       assertThat(client.pause(CLUSTER, true).begun()).isFalse();
 
       current.set(key);
       assertThat(client.status(CLUSTER))
-          .extracting(PatroniCluster::silence, PatroniCluster::denial)
+          .extracting(ManagerStatus::silence, ManagerStatus::denial)
           .containsOnlyNulls();
       assertThat(client.pause(CLUSTER, true).done()).isTrue();
     }
@@ -106,7 +106,7 @@ class PatroniClientCertificateTest {
           };
 
       assertThat(client(patroni, "s:t", damaged).pause(CLUSTER, true))
-          .isEqualTo(new PatroniResponse(false, false, "n1: cannot set up TLS; damaged key"));
+          .isEqualTo(new ManagerResponse(false, false, "n1: cannot set up TLS; damaged key"));
       assertThat(patroni.asked).isEmpty();
     }
   }

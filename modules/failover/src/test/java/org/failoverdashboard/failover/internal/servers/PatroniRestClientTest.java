@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
-import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PatroniRestClientTest implements Inventory {
-  private static final PatroniCluster KNOWN =
-      new PatroniCluster(
+  private static final ManagerStatus KNOWN =
+      new ManagerStatus(
           false,
           List.of(
               new Member("n1", "leader", "running", null, false),
@@ -82,7 +82,7 @@ class PatroniRestClientTest implements Inventory {
   /** Nobody listens on the first node. */
   @Test
   void readsClusterFromAnyMember() throws InterruptedException {
-    PatroniCluster said = rest.status(cluster);
+    ManagerStatus said = rest.status(cluster);
 
     assertThat(said.silence()).isNull();
     assertThat(said.paused()).isTrue();
@@ -98,7 +98,7 @@ class PatroniRestClientTest implements Inventory {
     assertThat(
             rest.changeLeader(
                 cluster, DecisionOutcome.SWITCH_OVER, KNOWN, cluster.nodes().getLast()))
-        .isEqualTo(new PatroniResponse(true, true, "Successfully switched over to \"n2\""));
+        .isEqualTo(new ManagerResponse(true, true, "Successfully switched over to \"n2\""));
     rest.changeLeader(cluster, DecisionOutcome.FAIL_OVER, KNOWN, cluster.nodes().getLast());
     rest.pause(cluster, true);
     rest.pause(cluster, false);
@@ -129,12 +129,12 @@ class PatroniRestClientTest implements Inventory {
     patroni.words = "leader name does not match";
     patroni.status = 412;
     assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
-        .isEqualTo(new PatroniResponse(false, false, "leader name does not match"));
+        .isEqualTo(new ManagerResponse(false, false, "leader name does not match"));
 
     patroni.words = "Switchover failed";
     patroni.status = 503;
     assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
-        .isEqualTo(new PatroniResponse(false, true, "Switchover failed"));
+        .isEqualTo(new ManagerResponse(false, true, "Switchover failed"));
   }
 
   @ParameterizedTest
@@ -149,7 +149,7 @@ class PatroniRestClientTest implements Inventory {
     patroni.words = message;
 
     assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
-        .isEqualTo(PatroniResponse.inProgress(message));
+        .isEqualTo(ManagerResponse.inProgress(message));
   }
 
   @Test
@@ -178,11 +178,11 @@ class PatroniRestClientTest implements Inventory {
   void doesNotSendFailoverToFailedPrimary() throws InterruptedException {
     Cluster lost = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
 
-    PatroniResponse patroniResponse =
+    ManagerResponse response =
         rest.changeLeader(lost, DecisionOutcome.FAIL_OVER, KNOWN, lost.nodes().getLast());
 
-    assertThat(patroniResponse.begun()).isFalse();
-    assertThat(patroniResponse.words()).startsWith("n3: ").contains("; n1: ").doesNotContain("n2");
+    assertThat(response.begun()).isFalse();
+    assertThat(response.words()).startsWith("n3: ").contains("; n1: ").doesNotContain("n2");
     assertThat(patroni.asked).isEmpty();
   }
 
@@ -194,10 +194,10 @@ class PatroniRestClientTest implements Inventory {
       still.setSoTimeout(1_000);
       Cluster half = clusterOf(node("n1", 1), node("n3", 3), node("n2", 2));
 
-      PatroniResponse patroniResponse =
+      ManagerResponse response =
           rest.changeLeader(half, DecisionOutcome.FAIL_OVER, KNOWN, half.nodes().get(1));
 
-      assertThat(patroniResponse.done()).isTrue();
+      assertThat(response.done()).isTrue();
       try (Socket heard = still.accept()) {
         heard.setSoTimeout(1_000);
         assertThat(new String(heard.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

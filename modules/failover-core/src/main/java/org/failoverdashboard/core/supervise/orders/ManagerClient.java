@@ -3,50 +3,50 @@ package org.failoverdashboard.core.supervise.orders;
 import java.util.Map;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** The client for clusters that Patroni or CloudNativePG manages. */
-public interface PatroniClient {
+public interface ManagerClient {
   /** Manages no cluster. */
-  PatroniClient NONE =
-      new PatroniClient() {
+  ManagerClient NONE =
+      new ManagerClient() {
         @Override
         public boolean manages(ClusterId cluster) {
           return false;
         }
 
         @Override
-        public PatroniCluster status(Cluster cluster) {
-          return PatroniCluster.unresponsive("no Patroni API is configured");
+        public ManagerStatus status(Cluster cluster) {
+          return ManagerStatus.unresponsive("no Patroni API is configured");
         }
 
         @Override
-        public PatroniResponse changeLeader(
-            Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
-          return new PatroniResponse(false, false, "no Patroni API is configured");
+        public ManagerResponse changeLeader(
+            Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
+          return new ManagerResponse(false, false, "no Patroni API is configured");
         }
       };
 
   /**
-   * Patroni's response.
+   * The manager's response.
    *
-   * @param begun false if Patroni refused and changed nothing
-   * @param words Patroni's message
+   * @param begun false if it refused and changed nothing
+   * @param words its message
    * @param pending whether the primary can still change, so that only the servers show the result
    */
-  record PatroniResponse(boolean done, boolean begun, String words, boolean pending) {
+  record ManagerResponse(boolean done, boolean begun, String words, boolean pending) {
     /** Creates a final response. */
-    public PatroniResponse(boolean done, boolean begun, String words) {
+    public ManagerResponse(boolean done, boolean begun, String words) {
       this(done, begun, words, false);
     }
 
     /** Creates the response to a request that may still be running. */
-    public static PatroniResponse inProgress(String words) {
-      return new PatroniResponse(false, true, words, true);
+    public static ManagerResponse inProgress(String words) {
+      return new ManagerResponse(false, true, words, true);
     }
   }
 
@@ -59,7 +59,7 @@ public interface PatroniClient {
   }
 
   /** Reads the members' status. */
-  PatroniCluster status(Cluster cluster) throws InterruptedException;
+  ManagerStatus status(Cluster cluster) throws InterruptedException;
 
   /**
    * Requests a change of leader and waits for it, for about 30 s at most.
@@ -68,8 +68,8 @@ public interface PatroniClient {
    * @param known the members' status; naming its leader prevents a duplicate switchover
    * @param target null to let Patroni choose
    */
-  PatroniResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target)
+  ManagerResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
       throws InterruptedException;
 
   /** Returns the dynamic configuration; empty if no member responds. */
@@ -84,9 +84,9 @@ public interface PatroniClient {
    *     the published primary
    * @param config the changes; a null value removes a key
    */
-  default PatroniResponse patchConfig(
+  default ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
-    return new PatroniResponse(false, false, "this client cannot change Patroni's configuration");
+    return new ManagerResponse(false, false, "this client cannot change Patroni's configuration");
   }
 }

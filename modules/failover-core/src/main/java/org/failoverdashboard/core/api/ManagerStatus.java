@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The state of a cluster as reported by its failover manager. Roles and states use the names of
  * Patroni's {@code GET /cluster}.
  *
- * @param paused whether Patroni is in maintenance mode and does not fail over automatically
- * @param silence why the Patroni API did not respond; null if it did
+ * @param paused whether the manager is in maintenance mode and does not fail over automatically
+ * @param silence why its API did not respond; null if it did
  * @param denial why the API denies changes from this instance; null if it is not known to
  * @param topology null unless this is a CloudNativePG cluster in a distributed topology
  */
-public record PatroniCluster(
+public record ManagerStatus(
     boolean paused,
     List<Member> members,
     @Nullable String silence,
@@ -34,7 +34,7 @@ public record PatroniCluster(
       Set.of("running", "streaming", "in archive recovery");
 
   /**
-   * A member of a Patroni cluster.
+   * A Patroni member or a CloudNativePG pod.
    *
    * @param address its client address; null if Patroni does not report one
    * @param pendingRestart whether a changed setting requires a restart
@@ -75,33 +75,33 @@ public record PatroniCluster(
     }
   }
 
-  public PatroniCluster {
+  public ManagerStatus {
     members = List.copyOf(members);
   }
 
-  public PatroniCluster(boolean paused, List<Member> members, @Nullable String silence) {
+  public ManagerStatus(boolean paused, List<Member> members, @Nullable String silence) {
     this(paused, members, silence, null);
   }
 
   /** Creates the state of a Patroni cluster. */
-  public PatroniCluster(
+  public ManagerStatus(
       boolean paused, List<Member> members, @Nullable String silence, @Nullable String denial) {
     this(paused, members, silence, denial, FailoverManager.PATRONI, null);
   }
 
-  public static PatroniCluster unresponsive(String why) {
+  public static ManagerStatus unresponsive(String why) {
     return unresponsive(FailoverManager.PATRONI, why);
   }
 
-  public static PatroniCluster unresponsive(FailoverManager manager, String why) {
-    return new PatroniCluster(false, List.of(), why, null, manager, null);
+  public static ManagerStatus unresponsive(FailoverManager manager, String why) {
+    return new ManagerStatus(false, List.of(), why, null, manager, null);
   }
 
   public Optional<Member> leader() {
     return members.stream().filter(Member::leads).findFirst();
   }
 
-  /** Returns the inventory node of the Patroni leader. */
+  /** Returns the inventory node of the leader. */
   public Optional<Node> leader(Cluster cluster) {
     return leader()
         .flatMap(leader ->
@@ -110,7 +110,7 @@ public record PatroniCluster(
                 .findFirst());
   }
 
-  /** Whether this is a Patroni standby cluster, which replicates from an external server. */
+  /** Whether this is a standby cluster, which replicates from an external server. */
   public boolean standbyCluster() {
     return leader().filter(it -> it.role().equals("standby_leader")).isPresent();
   }

@@ -14,7 +14,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.domain.PatroniRules;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -26,7 +26,7 @@ import org.failoverdashboard.core.supervise.SupervisedCluster;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
-import org.failoverdashboard.core.supervise.orders.PatroniClient.PatroniResponse;
+import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Delegates a switchover or failover to Patroni or CloudNativePG and records its progress from the
  * probes. It changes no server, and publishes the node that accepts writes at the end.
  */
-public final class PatroniOperationRunner {
+public final class ForwardedOperationRunner {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** Patroni starts the old primary as a standby afterwards, and may have to rewind it first. */
@@ -56,7 +56,7 @@ public final class PatroniOperationRunner {
   private final OperationRunner operationRunner;
   private final ClusterSwitchoverRunner clusters;
 
-  public PatroniOperationRunner(
+  public ForwardedOperationRunner(
       SupervisorContext supervisorContext,
       SnapshotFactory snapshotFactory,
       SupervisedCluster state,
@@ -75,7 +75,7 @@ public final class PatroniOperationRunner {
   public boolean handles(PendingOperation ordered) {
     return switch (ordered.kind()) {
       case SWITCHOVER, DRILL, FAILOVER ->
-          ordered.across() != null || supervisorContext.patroni().manages(ordered.cluster());
+          ordered.across() != null || supervisorContext.managers().manages(ordered.cluster());
       case ADOPT, COMMIT_ALONE -> false;
     };
   }
@@ -95,7 +95,7 @@ public final class PatroniOperationRunner {
             .orElse(null);
     if (from == null
         || !supervisorContext.leadership().leading()
-        || !supervisorContext.patroni().manages(seen.cluster().id())) {
+        || !supervisorContext.managers().manages(seen.cluster().id())) {
       return;
     }
     boolean follows =
@@ -119,7 +119,7 @@ public final class PatroniOperationRunner {
 
   /** A CloudNativePG replica cluster streams from a Service, whose address is not a node's. */
   private boolean followsThroughService(ClusterObservations seen, NodeObservations writer) {
-    PatroniClient client = supervisorContext.patroni();
+    ManagerClient client = supervisorContext.managers();
     try {
       return client.manager(seen.cluster().id()) == FailoverManager.CLOUDNATIVEPG
           && writer
@@ -144,7 +144,7 @@ public final class PatroniOperationRunner {
     }
     long token = supervisorContext.leadership().token();
     Cluster cluster = seen.observations().cluster();
-    PatroniCluster patroni = supervisorContext.patroni().status(cluster);
+    ManagerStatus patroni = supervisorContext.managers().status(cluster);
     DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
     Decision decision = decide(ordered, snapshot, patroni);
     if (decision.outcome() == DecisionOutcome.REFUSE) {
@@ -162,7 +162,7 @@ public final class PatroniOperationRunner {
       boolean planned = decision.outcome() == DecisionOutcome.SWITCH_OVER;
       ProgressTracker progressTracker =
           new ProgressTracker(snapshot.observations(), planned, open, token);
-      AtomicReference<@Nullable PatroniResponse> answer = new AtomicReference<>();
+      AtomicReference<@Nullable ManagerResponse> answer = new AtomicReference<>();
       supervisorContext
           .together()
           .begin(
@@ -183,7 +183,7 @@ public final class PatroniOperationRunner {
   }
 
   private static Decision decide(
-      PendingOperation ordered, DecisionSnapshot snapshot, PatroniCluster patroni) {
+      PendingOperation ordered, DecisionSnapshot snapshot, ManagerStatus patroni) {
     if (ordered.kind() == PendingOperation.Kind.DRILL) {
       return PatroniRules.drill(snapshot, patroni.manager());
     }
@@ -226,21 +226,23 @@ public final class PatroniOperationRunner {
    * Sends the request unless its intent is stale: the operation may have expired, or the cluster
    * may be paused. Always returns a result.
    */
-  private PatroniResponse send(
-      Cluster cluster, Decision decision, PatroniCluster patroni, Begun begun)
+  private ManagerResponse send(
+      Cluster cluster, Decision decision, ManagerStatus patroni, Begun begun)
       throws InterruptedException {
     if (supervisorContext.time().nanoTime() - begun.nanos()
         >= supervisorContext.patience().intent().toNanos()) {
-      return new PatroniResponse(
+      return new ManagerResponse(
           false,
           false,
           "the request was not sent, because recording it took too long; submit it again");
     }
     Node target = Optional.ofNullable(decision.subject()).flatMap(cluster::node).orElse(null);
     try {
-      return supervisorContext.patroni().changeLeader(cluster, decision.outcome(), patroni, target);
+      return supervisorContext
+          .managers()
+          .changeLeader(cluster, decision.outcome(), patroni, target);
     } catch (RuntimeException unforeseen) {
-      return new PatroniResponse(false, true, "the request failed: " + unforeseen);
+      return new ManagerResponse(false, true, "the request failed: " + unforeseen);
     }
   }
 
@@ -252,17 +254,17 @@ public final class PatroniOperationRunner {
       PendingOperation ordered,
       Decision decision,
       ProgressTracker progressTracker,
-      PatroniResponse patroniResponse,
+      ManagerResponse response,
       long token) {
     String words =
-        supervisorContext.patroni().manager(ordered.cluster()).displayName()
+        supervisorContext.managers().manager(ordered.cluster()).displayName()
             + ": "
-            + patroniResponse.words()
-            + (patroniResponse.pending() ? "; " + progressTracker.observedResult() : "");
+            + response.words()
+            + (response.pending() ? "; " + progressTracker.observedResult() : "");
     DecisionOutcome outcome =
-        progressTracker.succeeded(patroniResponse, decision.subject())
+        progressTracker.succeeded(response, decision.subject())
             ? decision.outcome()
-            : patroniResponse.begun() ? DecisionOutcome.NOTHING : DecisionOutcome.REFUSE;
+            : response.begun() ? DecisionOutcome.NOTHING : DecisionOutcome.REFUSE;
     progressTracker.end(decision.rule(), words);
     try {
       supervisorContext
@@ -311,7 +313,7 @@ public final class PatroniOperationRunner {
      *
      * @param to null for any node
      */
-    boolean succeeded(PatroniResponse response, @Nullable NodeId to) {
+    boolean succeeded(ManagerResponse response, @Nullable NodeId to) {
       Node next = newPrimary;
       return next == null
           ? response.done()
@@ -326,24 +328,24 @@ public final class PatroniOperationRunner {
               .formatted(LONGEST.toSeconds());
     }
 
-    PatroniResponse follow(AtomicReference<@Nullable PatroniResponse> awaited)
+    ManagerResponse follow(AtomicReference<@Nullable ManagerResponse> awaited)
         throws InterruptedException {
       long begunNanos = supervisorContext.time().nanoTime();
       long answeredNanos = 0;
       while (true) {
         state.observed().ifPresent(this::update);
-        PatroniResponse patroniResponse = awaited.get();
+        ManagerResponse response = awaited.get();
         long now = supervisorContext.time().nanoTime();
         if (now - begunNanos > LONGEST.toNanos()) {
-          return patroniResponse != null
-              ? patroniResponse
-              : PatroniResponse.inProgress("no response to the request");
+          return response != null
+              ? response
+              : ManagerResponse.inProgress("no response to the request");
         }
-        if (patroniResponse != null && (!patroniResponse.pending() || newPrimary != null)) {
+        if (response != null && (!response.pending() || newPrimary != null)) {
           answeredNanos = answeredNanos == 0 ? now : answeredNanos;
-          boolean over = settled || (!patroniResponse.done() && newPrimary == null);
+          boolean over = settled || (!response.done() && newPrimary == null);
           if (over || now - answeredNanos > SETTLING.toNanos()) {
-            return patroniResponse;
+            return response;
           }
         }
         supervisorContext.time().sleep(POLL_INTERVAL);

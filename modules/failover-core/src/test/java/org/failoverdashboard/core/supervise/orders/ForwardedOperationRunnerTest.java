@@ -11,8 +11,8 @@ import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.SlotHandover;
@@ -32,16 +32,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests operations that are delegated to Patroni. */
-class PatroniOperationRunnerTest implements PatroniClient {
+class ForwardedOperationRunnerTest implements ManagerClient {
   private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
   private final ScriptedClock time = new ScriptedClock(room);
   private final List<String> asked = new ArrayList<>();
   private Runnable onOrder = () -> {};
   private ParallelExecutor parallelExecutor = room;
-  private PatroniResponse patroniResponse =
-      new PatroniResponse(true, true, "Successfully switched over to \"beta\"");
-  private PatroniCluster says =
-      new PatroniCluster(
+  private ManagerResponse response =
+      new ManagerResponse(true, true, "Successfully switched over to \"beta\"");
+  private ManagerStatus says =
+      new ManagerStatus(
           false,
           List.of(
               new Member("alpha", "leader", "running", null, false),
@@ -54,17 +54,17 @@ class PatroniOperationRunnerTest implements PatroniClient {
   }
 
   @Override
-  public PatroniCluster status(Cluster cluster) {
+  public ManagerStatus status(Cluster cluster) {
     return says;
   }
 
   @Override
-  public PatroniResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, PatroniCluster known, @Nullable Node target) {
+  public ManagerResponse changeLeader(
+      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
     String from = known.leader().map(Member::name).orElse("nobody");
     asked.add(wanted + " from " + from + " to " + (target == null ? "any" : target.name()));
     onOrder.run();
-    return patroniResponse;
+    return response;
   }
 
   private void order(PendingOperation.Kind kind) throws InterruptedException {
@@ -163,8 +163,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
 
   @Test
   void reportsPatronisRefusalMessage() throws InterruptedException {
-    patroniResponse =
-        new PatroniResponse(false, false, "candidate name does not match with sync_standby");
+    response = new ManagerResponse(false, false, "candidate name does not match with sync_standby");
 
     order(PendingOperation.Kind.SWITCHOVER);
 
@@ -180,7 +179,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
   @Test
   void refusalStandsEvenIfTheLeaderChanges() throws InterruptedException {
     room.seen = TestCluster.dead();
-    patroniResponse = new PatroniResponse(false, false, "gamma leads");
+    response = new ManagerResponse(false, false, "gamma leads");
     onOrder =
         () ->
             room.seen =
@@ -197,7 +196,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
   @Test
   void existingWriterIsNotTheNewPrimary() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("gamma", 900, 1);
-    patroniResponse = new PatroniResponse(false, true, "no answer within 90 s");
+    response = new ManagerResponse(false, true, "no answer within 90 s");
 
     order(PendingOperation.Kind.SWITCHOVER);
 
@@ -251,7 +250,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
 
   @Test
   void doesNotSendARequestThatPatroniWouldRefuse() throws InterruptedException {
-    says = PatroniCluster.unresponsive("nobody answers");
+    says = ManagerStatus.unresponsive("nobody answers");
 
     order(PendingOperation.Kind.SWITCHOVER);
     order(PendingOperation.Kind.DRILL);
@@ -275,7 +274,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
   @Test
   void observedStateOverridesTheResponse() throws InterruptedException {
     room.seen = TestCluster.dead();
-    patroniResponse = new PatroniResponse(false, true, "no answer within 90 s");
+    response = new ManagerResponse(false, true, "no answer within 90 s");
     onOrder = this::betaLeads;
 
     order(PendingOperation.Kind.FAILOVER);
@@ -297,7 +296,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
 
   @Test
   void keepsMonitoringWhileTheStatusIsUnknown() throws InterruptedException {
-    patroniResponse = PatroniResponse.inProgress("Switchover status unknown");
+    response = ManagerResponse.inProgress("Switchover status unknown");
     time.after(
         100,
         () -> {
@@ -315,7 +314,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
 
   @Test
   void warnsWhenTheStatusStaysUnknown() throws InterruptedException {
-    patroniResponse = PatroniResponse.inProgress("Switchover status unknown");
+    response = ManagerResponse.inProgress("Switchover status unknown");
 
     order(PendingOperation.Kind.SWITCHOVER);
 
@@ -326,7 +325,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
 
   @Test
   void refusesWhenTheApiDeniesChanges() throws InterruptedException {
-    says = new PatroniCluster(false, says.members(), null, "client certificate required");
+    says = new ManagerStatus(false, says.members(), null, "client certificate required");
 
     order(PendingOperation.Kind.SWITCHOVER);
 
@@ -337,7 +336,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void failsIfAnotherNodeIsPromoted(boolean reportedAsDone) throws InterruptedException {
-    patroniResponse = new PatroniResponse(reportedAsDone, true, "any message");
+    response = new ManagerResponse(reportedAsDone, true, "any message");
     onOrder =
         () ->
             room.seen =
@@ -401,7 +400,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void reportsAStandbyMissingAfterAMinute(boolean answered) throws InterruptedException {
-    patroniResponse = new PatroniResponse(answered, true, "whatever it says");
+    response = new ManagerResponse(answered, true, "whatever it says");
     onOrder =
         () -> {
           betaLeads();
@@ -436,7 +435,7 @@ class PatroniOperationRunnerTest implements PatroniClient {
   @Test
   void incidentStaysOpenWithoutAWritableNode() throws InterruptedException {
     room.records.down.add("opened");
-    patroniResponse = new PatroniResponse(false, true, "Switchover failed");
+    response = new ManagerResponse(false, true, "Switchover failed");
     onOrder =
         () -> {
           room.records.down.clear();
