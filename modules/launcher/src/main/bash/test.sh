@@ -151,6 +151,10 @@ prepare_tests() {
   need "The test of DNS updates" knot /usr/sbin/knotd
   [ "$1" = --long ] || return 0
   need "The test of alerts" prometheus-alertmanager prometheus-alertmanager
+  need "The Pgpool-II test" pgpool2 /usr/sbin/pgpool
+  need "The proxy test" tinyproxy-bin tinyproxy
+  need "The webhook test" uvicorn
+  /usr/bin/python3 -c 'import httptools' 2>/dev/null || need "The webhook test" python3-httptools
   need "The LDAP test" slapd /usr/sbin/slapd
   need "The quick start test" iproute2 ip
   need "The test of compose.yaml" redis-server

@@ -52,7 +52,8 @@ final class AddCommandOutput {
 
   static String setupInstructions(JsonNode admission) {
     return """
-    One-time server setup. Run this in psql on the primary, as a superuser:
+    One-time server setup. On a managed service, only create a login role and grant it pg_monitor.
+    Otherwise run this in psql on the primary, as a superuser:
 
     %s
     Run this in a shell on every server, as the user postgres. It adds this machine to
