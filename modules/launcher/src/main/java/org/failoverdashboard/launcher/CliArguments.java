@@ -2,13 +2,12 @@ package org.failoverdashboard.launcher;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * A parsed command line.
+ * A benchmark's parsed arguments.
  *
  * @param words the positional arguments
  * @param options option values by name, without the leading dashes
@@ -32,7 +31,7 @@ public record CliArguments(List<String> words, Map<String, String> options) {
       String name = argument.substring(2);
       if (!known.contains(name)) {
         throw new LauncherException(
-            "Unknown option " + argument + ". Run ./failover help to list the options.");
+            "Unknown option " + argument + ". Run ./failover bench --help to list the options.");
       }
       if (++i == arguments.size()) {
         throw new LauncherException("The option " + argument + " needs a value.");
@@ -84,16 +83,6 @@ public record CliArguments(List<String> words, Map<String, String> options) {
 
   /** Parses comma-separated {@code NAME=VALUE} pairs; empty if the option is absent. */
   public Map<String, String> settings(String name) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (String pair : option(name, "").split(",")) {
-      int equals = pair.indexOf('=');
-      if (equals > 0) {
-        settings.put(pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
-      } else if (!pair.isBlank()) {
-        throw new LauncherException(
-            "--" + name + " needs NAME=VALUE, separated by commas, not " + pair);
-      }
-    }
-    return settings;
+    return NameValuePairs.parse("--" + name, options.get(name));
   }
 }

@@ -144,6 +144,9 @@ final class SettingsLoader {
     register(
         TEXT, "LDAP_GROUPS_ATTRIBUTE LDAP_GROUPS LDAP_ROLES LDAP_LABEL LDAP_SESSION LDAP_CA_FILE");
     register(SECRET, "OIDC_CLIENT_SECRET LDAP_BIND_PASSWORD");
+    // Read by the client commands.
+    register(TEXT, "URL API_KEY_FILE CA_FILE");
+    register(SECRET, "API_KEY");
     // Read by rejoin.sh.
     register(TEXT, "REJOIN_CONF");
     register(SWITCH, "SIGN_IN_PASSWORDS");

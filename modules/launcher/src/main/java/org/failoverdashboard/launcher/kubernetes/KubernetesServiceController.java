@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.LauncherException;
 
 /**
  * Maintains a Kubernetes Service that routes to the primary of each monitored cluster.
@@ -30,9 +28,6 @@ public final class KubernetesServiceController {
 
   /** Services and endpoints are checked again after this many rounds, in case they were deleted. */
   private static final int ROUNDS = 60;
-
-  /** The pod's service account credentials (kubernetes.io, "Service Accounts"). */
-  private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
   private final BearerRestClient dashboard;
   private final BearerRestClient kubernetes;
@@ -64,32 +59,7 @@ public final class KubernetesServiceController {
   }
 
   /** Runs until the process is terminated. */
-  public static void run(List<String> given, CommandContext commandContext) {
-    CliArguments arguments = CliArguments.parse(given, Set.of("key-file"));
-    String key = arguments.option("key-file", "");
-    String host = commandContext.variables().getOrDefault("KUBERNETES_SERVICE_HOST", "");
-    if (!arguments.words().isEmpty() || key.isEmpty()) {
-      throw new LauncherException(
-          "Usage: ./failover services --key-file FILE. The file must contain an API key"
-              + " with permission to view the clusters.");
-    }
-    if (host.isEmpty()) {
-      throw new LauncherException(
-          "./failover services must run in a Kubernetes pod. See docs/getting-started/installation.md.");
-    }
-    String port = commandContext.variables().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
-    URI kubernetes =
-        URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
-    try {
-      new KubernetesServiceController(commandContext.http(), Path.of(key), kubernetes, ACCOUNT)
-          .runForever(commandContext);
-    } catch (IOException e) {
-      throw new LauncherException(
-          "Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
-    }
-  }
-
-  private void runForever(CommandContext commandContext) {
+  void runForever(CommandContext commandContext) {
     Set<String> before = Set.of();
     while (true) {
       Set<String> messages = new HashSet<>(reconcile());

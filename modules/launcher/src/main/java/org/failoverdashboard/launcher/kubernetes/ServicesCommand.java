@@ -1,9 +1,11 @@
 package org.failoverdashboard.launcher.kubernetes;
 
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherCommand;
+import org.failoverdashboard.launcher.LauncherException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -11,6 +13,9 @@ import picocli.CommandLine.Option;
     name = "services",
     description = "In Kubernetes, maintain a Service that routes to each cluster's primary.")
 public final class ServicesCommand implements LauncherCommand {
+  /** The pod's service account credentials (kubernetes.io, "Service Accounts"). */
+  private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
@@ -20,6 +25,20 @@ public final class ServicesCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    KubernetesServiceController.run(List.of("--key-file", keyFile.toString()), commandContext);
+    String host = commandContext.variables().getOrDefault("KUBERNETES_SERVICE_HOST", "");
+    if (host.isEmpty()) {
+      throw new LauncherException(
+          "./failover services must run in a Kubernetes pod. See docs/getting-started/installation.md.");
+    }
+    String port = commandContext.variables().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
+    URI kubernetes =
+        URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+    try {
+      new KubernetesServiceController(commandContext.http(), keyFile, kubernetes, ACCOUNT)
+          .runForever(commandContext);
+    } catch (IOException e) {
+      throw new LauncherException(
+          "Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
+    }
   }
 }
