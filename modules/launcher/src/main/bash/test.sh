@@ -147,6 +147,7 @@ prepare_tests() {
   need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
   [ -n "$1" ] || return 0
   need "The test of load balancing" haproxy /usr/sbin/haproxy
+  need "The test of logical slots" postgresql-client pg_recvlogical
   need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
   need "The test of DNS updates" knot /usr/sbin/knotd
   [ "$1" = --long ] || return 0

@@ -136,6 +136,16 @@ final class EarlierReleaseIT {
     assertThat(policy.required("data_loss_delay_ms").asLong(-1)).isZero();
   }
 
+  @Test
+  void storedClustersDoNotManageLogicalSlots() {
+    assertThat(
+            client
+                .get("/api/v1/clusters/legacy/policy")
+                .required("preserve_logical_slots")
+                .asBoolean(true))
+        .isFalse();
+  }
+
   /** Only the second fixture lists a policy, scheduled switchovers and channels. */
   @Test
   void keepsConfiguration() {
