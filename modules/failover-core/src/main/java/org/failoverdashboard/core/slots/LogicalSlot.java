@@ -1,9 +1,9 @@
 package org.failoverdashboard.core.slots;
 
-import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Set;
-import java.util.UUID;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * A logical replication slot on one server.
@@ -39,8 +39,8 @@ public record LogicalSlot(
    * Returns the name of this slot's copies. It is a hash, because names are limited to 63 bytes.
    */
   public String copyName() {
-    byte[] identity = String.join("\0", name, database, plugin).getBytes(StandardCharsets.UTF_8);
-    return COPY_PREFIX + UUID.nameUUIDFromBytes(identity).toString().replace("-", "");
+    byte[] hash = Sha256.of(String.join("\0", name, database, plugin));
+    return COPY_PREFIX + HexFormat.of().formatHex(hash, 0, 16);
   }
 
   public static boolean isCopy(String name) {
