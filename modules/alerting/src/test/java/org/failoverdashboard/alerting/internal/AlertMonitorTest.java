@@ -55,7 +55,7 @@ class AlertMonitorTest {
     AlertMonitor watch =
         new AlertMonitor(
             asked(LiveClusterViews.class, () -> List.of(orders)),
-            asked(MonitoringService.class, () -> Optional.of(commit)),
+            monitoring(commit),
             asked(ReadinessService.class, Optional::empty),
             asked(IncidentService.class, List::of),
             asked(
@@ -79,6 +79,15 @@ class AlertMonitorTest {
           .containsExactly(new ClusterAlertFacts(orders, null, List.of(), latencyBaseline, commit));
       time.pass(Duration.ofHours(1));
     }
+  }
+
+  private static MonitoringService monitoring(Duration commit) {
+    return (MonitoringService)
+        Proxy.newProxyInstance(
+            MonitoringService.class.getClassLoader(),
+            new Class<?>[] {MonitoringService.class},
+            (_, method, _) ->
+                method.getName().equals("commitTime") ? Optional.of(commit) : Optional.empty());
   }
 
   /** Gives the same answer to whatever it is asked. */
