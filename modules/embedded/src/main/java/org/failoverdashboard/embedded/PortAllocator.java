@@ -1,31 +1,41 @@
 package org.failoverdashboard.embedded;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
-import java.util.Set;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Hands out free TCP ports below the range from which systems take client ports, none of them
- * twice. It starts at random so that several JVMs at once rarely choose the same.
+ * Allocates free TCP ports below the ephemeral range, each only once.
+ *
+ * <p>A port looks free until its server starts, and again while the server is stopped. To keep
+ * other JVMs from taking it, an allocator reserves blocks of ports: it binds the first port of a
+ * block without listening on it.
  */
 public final class PortAllocator {
-  static final int FIRST = 20_000;
-  static final int END = 32_000;
+  private static final int FIRST = 20_000;
+  private static final int END = 32_000;
+  private static final int BLOCK = 50;
+  private static final int BLOCKS = (END - FIRST) / BLOCK;
+
   private static final PortAllocator SHARED = new PortAllocator(new SplittableRandom());
 
   private final RandomGenerator random;
-  private final Set<Integer> given = new HashSet<>();
+  private final List<Socket> reservations = new ArrayList<>();
+  private int usedInBlock = BLOCK;
 
   public PortAllocator(RandomGenerator random) {
     this.random = random;
   }
 
-  /** The one that all of this JVM shares. */
+  /** Returns the allocator of this JVM. */
   public static PortAllocator shared() {
     return SHARED;
   }
@@ -36,22 +46,47 @@ public final class PortAllocator {
    * @throws IllegalStateException if none is left
    */
   public synchronized int next() {
-    for (int attempt = 0; attempt < 10 * (END - FIRST); attempt++) {
-      int port = random.nextInt(FIRST, END);
-      if (given.add(port) && isFree(port)) {
+    while (true) {
+      if (usedInBlock == BLOCK) {
+        reservations.add(reserveBlock());
+        usedInBlock = 1;
+      }
+      int port = reservations.getLast().getLocalPort() + usedInBlock++;
+      if (isFree(port)) {
         return port;
       }
+    }
+  }
+
+  private Socket reserveBlock() {
+    int start = random.nextInt(BLOCKS);
+    try {
+      for (int i = 0; i < BLOCKS; i++) {
+        Socket reservation = new Socket();
+        try {
+          reservation.bind(loopback(FIRST + ((start + i) % BLOCKS) * BLOCK));
+          return reservation;
+        } catch (BindException taken) {
+          reservation.close();
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot reserve ports on the loopback address", e);
     }
     throw new IllegalStateException("No free port between " + FIRST + " and " + END);
   }
 
-  /** Whether one can listen on the port of the loopback address. */
+  /** Returns whether a server can listen on this port of the loopback address. */
   public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      socket.bind(loopback(port));
       return true;
     } catch (IOException e) {
       return false;
     }
+  }
+
+  private static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 }

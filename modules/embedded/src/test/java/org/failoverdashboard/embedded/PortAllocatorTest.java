@@ -21,11 +21,21 @@ class PortAllocatorTest {
   }
 
   @Test
-  void skipsAPortOnWhichSomebodyListens() throws IOException {
-    int first = new PortAllocator(new Random(SEED)).next();
-    try (ServerSocket taken = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
+  void twoAllocatorsNeverReturnTheSamePort() {
+    PortAllocator one = new PortAllocator(new Random(SEED));
+    PortAllocator other = new PortAllocator(new Random(SEED));
+
+    assertThat(IntStream.range(0, 200).map(i -> (i % 2 == 0 ? one : other).next()))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void skipsAPortThatIsInUse() throws IOException {
+    PortAllocator ports = new PortAllocator(new Random(SEED));
+    int following = ports.next() + 1;
+    try (ServerSocket taken = new ServerSocket(following, 1, InetAddress.getLoopbackAddress())) {
       assertThat(PortAllocator.isFree(taken.getLocalPort())).isFalse();
-      assertThat(new PortAllocator(new Random(SEED)).next()).isNotEqualTo(first);
+      assertThat(ports.next()).isNotEqualTo(following);
     }
   }
 }
