@@ -14,6 +14,11 @@
   <packaging>jar</packaging>
   <name>Failover Dashboard: simulation</name>
 
+  <properties>
+    <!-- Only one fiber runs at a time, so a second carrier thread would only add context switches. -->
+    <test.jvm.options>-XX:+UseSerialGC -Djdk.virtualThreadScheduler.parallelism=1</test.jvm.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>

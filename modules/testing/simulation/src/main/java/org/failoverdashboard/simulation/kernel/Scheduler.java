@@ -3,8 +3,10 @@ package org.failoverdashboard.simulation.kernel;
 import java.time.Duration;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A deterministic scheduler with virtual time. Only one thread runs at a time, so the same seed
@@ -27,7 +29,7 @@ public final class Scheduler {
   private final SplittableRandom random;
   private long now;
   private long order;
-  private long done;
+  private final AtomicLong done = new AtomicLong();
 
   public Scheduler(SplittableRandom random) {
     this.random = random;
@@ -40,7 +42,7 @@ public final class Scheduler {
 
   /** How many events have happened. */
   public long done() {
-    return done;
+    return done.get();
   }
 
   public SplittableRandom random() {
@@ -69,12 +71,42 @@ public final class Scheduler {
         });
   }
 
-  /** Lets everything happen until that moment, and looks after each event. */
+  /**
+   * Runs all events up to that time, and {@code afterEach} after each one.
+   *
+   * <p>The events run on a virtual thread, which switches to a fiber without a system call. The
+   * caller watches for hangs, which is cheaper than a timeout on every switch.
+   */
   public void runUntil(long until, Runnable afterEach) {
+    FutureTask<Boolean> loop = new FutureTask<>(() -> runEvents(until, afterEach), true);
+    Thread thread = Thread.ofVirtual().name("scheduler").start(loop);
+    try {
+      for (long seen = done(); !thread.join(PATIENCE); seen = done()) {
+        if (done() == seen) {
+          // The interrupted loop reports which fiber is blocked.
+          thread.interrupt();
+        }
+      }
+      loop.get();
+    } catch (InterruptedException stopped) {
+      thread.interrupt();
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The simulation was interrupted", stopped);
+    } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw failed.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(failed);
+    }
+  }
+
+  private void runEvents(long until, Runnable afterEach) {
     while (!events.isEmpty() && events.peek().at() <= until) {
       Event next = events.poll();
       now = next.at();
-      done++;
+      done.incrementAndGet();
       next.action().run();
       afterEach.run();
     }
@@ -90,12 +122,12 @@ public final class Scheduler {
   void handTo(Semaphore fiber, String name) {
     fiber.release();
     try {
-      if (!baton.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException(name + " waits for something outside of the world");
-      }
+      baton.acquire();
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("the world was interrupted", stopped);
+      throw new IllegalStateException(
+          "Interrupted while waiting for " + name + ", which may be blocked outside the simulation",
+          stopped);
     }
   }
 
