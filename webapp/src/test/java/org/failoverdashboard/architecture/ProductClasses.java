@@ -9,11 +9,17 @@ import java.util.regex.Pattern;
 /** The classes that go into the WAR: of the modules and the web application. */
 final class ProductClasses {
   private static final Pattern ELSEWHERE =
-      Pattern.compile(".*/org/failoverdashboard/(lab|embedded|fixtures)/.*");
+      Pattern.compile(".*/org/failoverdashboard/(lab|embedded|fixtures|client)/.*");
+
+  private static final JavaClasses CLASSES = importClasses();
 
   private ProductClasses() {}
 
   static JavaClasses classes() {
+    return CLASSES;
+  }
+
+  private static JavaClasses importClasses() {
     return new ClassFileImporter()
         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
         .withImportOption(ProductClasses::isProduct)
