@@ -19,7 +19,7 @@ import org.failoverdashboard.launcher.StateDirectory;
 
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */
 public final class LiveBench {
-  private static final String OPTIONS = "part servers regions sessions many seconds settle";
+  private static final String OPTIONS = "part servers regions sessions many seconds settle runs warm-up checkout";
 
   /** For the two instances on one machine; each watches every node over connections of its own. */
   private static final int NODES_OF_TWO = 100;
@@ -32,12 +32,15 @@ public final class LiveBench {
   private int failed;
 
   /**
-   * What was asked for.
+   * The command-line options.
    *
    * @param sessions of the parts push and paused
    * @param many sessions of the part many
    * @param length of each measurement
-   * @param settle how long a started program is left to compile itself
+   * @param settle the pause after startup, for JIT compilation
+   * @param runs consecutive measurements of the part push
+   * @param warmUp the time under full load before the first of them
+   * @param checkout the build to measure
    */
   record Settings(
       List<Part> parts,
@@ -46,7 +49,7 @@ public final class LiveBench {
       int sessions,
       int many,
       Duration length,
-      Duration settle) {}
+      Duration settle, int runs, Duration warmUp, Path checkout) {}
 
   private LiveBench(Settings settings, CommandContext commandContext) {
     this.settings = settings;
@@ -64,7 +67,8 @@ public final class LiveBench {
             parsed.count("sessions", 1_000),
             parsed.count("many", 10_000),
             Duration.ofSeconds(parsed.count("seconds", 20)),
-            Duration.ofSeconds(parsed.count("settle", 30)));
+            Duration.ofSeconds(parsed.count("settle", 30)), parsed.count("runs", 1), Duration.ofSeconds(parsed.count("warm-up", 150)),
+ LauncherProcess.checkout(parsed.option("checkout", commandContext.repository().toString())));
     new LiveBench(settings, commandContext).measure();
   }
 
@@ -93,14 +97,14 @@ public final class LiveBench {
   }
 
   private void on(Path directory, int nodes, List<Part> parts) {
-    LoadTestEnvironment[] set = new LoadTestEnvironment[1];
-    CliConsole console = commandContext.console();
+    LoadTestEnvironment[] set = new LoadTestEnvironment[1]; CliConsole console = commandContext.console();
+CommandContext measured = new CommandContext(settings.checkout(), commandContext.variables(), commandContext.time(), console);
     console.step(
         "Starting Failover Dashboard and " + nodes + " regions with a node each",
         () ->
             set[0] =
                 LoadTestEnvironment.set(
-                    directory, settings.servers(), nodes, PROBE_INTERVAL_MS, commandContext));
+                    directory, settings.servers(), nodes, PROBE_INTERVAL_MS, measured));
     try (LoadTestEnvironment stage = set[0]) {
       ShutdownHook.register("end-live", stage::close);
       console.step(

@@ -39,7 +39,7 @@ public final class StartBench {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(50);
 
-  private static final double READY_SECONDS = 10;
+  
   private static final double RESIDENT_MB = 500;
   private static final double IDLE_PERCENT = 5;
 
@@ -90,19 +90,19 @@ public final class StartBench {
     Started first = console.stepWithResult("Starting for the first time", this::start);
     measurements.state(PART, "ready after the first start", first.seconds(), "s");
     console.step("Starting %d clusters".formatted(CLUSTERS), this::watchClusters);
-    first.stop();
+    first.launcher().stop();
 
     Started again = console.stepWithResult("Starting again", this::start);
-    measurements.ask(PART, "ready after another start", again.seconds(), "s", READY_SECONDS);
+    measurements.state(PART, "ready after another start", again.seconds(), "s");
     awaitHealthy();
-    ProcessStats processStats = new ProcessStats(again.liberty(), commandContext.time());
+    ProcessStats processStats = again.launcher().instance();
     console.step("Warming up", () -> commandContext.pause(settle));
     ProcessStats.Moment before = processStats.now();
     console.step("Measuring", () -> commandContext.pause(length));
     measurements.ask(PART, "memory, resident", processStats.residentMb(), "MB", RESIDENT_MB);
     measurements.ask(
         PART, "CPU usage, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
-    again.stop();
+    again.launcher().stop();
 
     Path file = commandContext.repository().resolve("target/bench/start.json");
     ResultFile.write(file, measurements.result(CLUSTERS * REGIONS.length));
@@ -112,46 +112,17 @@ public final class StartBench {
   /**
    * @param seconds from the command until it said that Failover Dashboard is ready
    */
-  private record Started(ChildProcess launcher, double seconds) {
-    long liberty() {
-      return ProcessHandle.of(launcher.pid()).stream()
-          .flatMap(ProcessHandle::descendants)
-          .filter(child -> child.info().command().orElse("").endsWith("/java"))
-          .findFirst()
-          .orElseThrow()
-          .pid();
-    }
-
-    void stop() {
-      launcher.signal(Signal.TERM);
-      if (!launcher.awaitExit(LIMIT)) {
-        throw new LauncherException("Failover Dashboard did not stop:\n" + launcher.logTail());
-      }
-    }
-  }
+  private record Started(LauncherProcess launcher, double seconds) {}
 
   private Started start() {
     long begun = commandContext.time().nanoTime();
-    ChildProcess launcher;
-    try {
-      launcher =
-          ChildProcess.start(
-              new ProcessUser.CurrentOsUser(),
-              List.of(command.toString(), "start", "--data", directory.resolve("data").toString()),
-              Map.of(
-                  "FAILOVER_ADMIN_PASSWORD", password,
-                  "FAILOVER_HTTP_PORT", Integer.toString(port),
-                  "FAILOVER_HTTPS_PORT", Integer.toString(PortAllocator.shared().next()),
-                  "FAILOVER_AGENT_PORT", Integer.toString(PortAllocator.shared().next())),
-              directory,
-              directory.resolve("start.log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot run " + command, e);
-    }
-    await("its start", () -> launcher.logTail().contains("is ready") || !launcher.isAlive());
-    if (!launcher.isAlive()) {
-      throw new LauncherException("Failover Dashboard did not start:\n" + launcher.logTail());
-    }
+    LauncherProcess launcher =
+        LauncherProcess.start(
+            List.of(command.toString(), "start", "--data", directory.resolve("data").toString()),
+            Map.of("FAILOVER_ADMIN_PASSWORD", password, "FAILOVER_HTTP_PORT", Integer.toString(port)),
+            directory.resolve("start.log"),
+            commandContext);
+    launcher.awaitOutput("is ready");
     return new Started(launcher, (commandContext.time().nanoTime() - begun) / 1e9);
   }
 

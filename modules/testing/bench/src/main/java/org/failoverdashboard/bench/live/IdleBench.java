@@ -1,0 +1,78 @@
+package org.failoverdashboard.bench.live;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.StateDirectory;
+
+/**
+ * {@code ./failover bench idle}: measures the CPU usage of the demo's instance while no browser is
+ * connected. A baseline checkout runs at the same time, so that both meet the same machine load.
+ */
+public final class IdleBench {
+  private static final int DEMO_NODES = 7;
+
+  private IdleBench() {}
+
+  /** Runs the benchmark with the given command-line arguments. */
+  public static void run(List<String> arguments, CommandContext context) {
+    CliArguments parsed = CliArguments.parse(arguments, Set.of("baseline", "settle", "seconds"));
+    if (!parsed.words().isEmpty()) {
+      throw new LauncherException(
+          "Usage: ./failover bench idle [--baseline DIR] [--settle SECONDS] [--seconds N].");
+    }
+    Duration settle = Duration.ofSeconds(parsed.count("settle", 120));
+    Duration length = Duration.ofSeconds(parsed.count("seconds", 60));
+    List<Path> checkouts = new ArrayList<>(List.of(context.repository()));
+    if (parsed.options().containsKey("baseline")) {
+      checkouts.add(LauncherProcess.checkout(parsed.option("baseline", "")));
+    }
+    Path directory = StateDirectory.of(context.repository(), "bench-idle");
+    StateDirectory.lockAndClear(directory, "The idle benchmark");
+    CliConsole console = context.console();
+    List<LauncherProcess> demos = new ArrayList<>();
+    try {
+      for (Path checkout : checkouts) {
+        List<String> command = List.of(checkout.resolve("failover").toString(), "demo");
+        Path log = directory.resolve("demo-" + demos.size() + ".log");
+        demos.add(LauncherProcess.start(command, Map.of(), log, context));
+      }
+      console.step(
+          "Starting the demo", () -> demos.forEach(demo -> demo.awaitOutput("Ctrl-C stops")));
+      console.step("Warming up", () -> context.pause(settle));
+      Measurements result =
+          console.stepWithResult("Measuring", () -> measure(demos, length, context));
+      Path file = context.repository().resolve("target/bench/idle.json");
+      ResultFile.write(file, result.result(DEMO_NODES));
+      console.print("\n" + result.table() + "\nWritten to " + file);
+    } finally {
+      demos.forEach(LauncherProcess::stop);
+    }
+  }
+
+  private static Measurements measure(
+      List<LauncherProcess> demos, Duration length, CommandContext context) {
+    List<ProcessStats> instances = demos.stream().map(LauncherProcess::instance).toList();
+    List<ProcessStats.Moment> before = instances.stream().map(ProcessStats::now).toList();
+    context.pause(length);
+    Measurements result = new Measurements();
+    double cpu = instances.getFirst().cpuSince(before.getFirst());
+    result.state("idle", "CPU usage, of one core", cpu, "%");
+    result.state("idle", "memory, resident", instances.getFirst().residentMb(), "MB");
+    if (instances.size() > 1) {
+      double baseline = instances.getLast().cpuSince(before.getLast());
+      result.state("idle", "baseline: CPU usage, of one core", baseline, "%");
+      result.state("idle", "baseline: memory, resident", instances.getLast().residentMb(), "MB");
+      result.state("idle", "CPU usage relative to the baseline", 100 * cpu / baseline, "%");
+    }
+    return result;
+  }
+}

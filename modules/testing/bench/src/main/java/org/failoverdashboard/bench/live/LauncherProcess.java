@@ -1,0 +1,89 @@
+package org.failoverdashboard.bench.live;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.DemoTopology;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CliConsole;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.StateDirectory;
+import java.util.HashMap;
+
+/** A launcher command, such as {@code ./failover start}, that runs as a child of a benchmark. */
+record LauncherProcess(ChildProcess process, CommandContext context) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** Resolves a command-line argument that names another checkout. */
+  static Path checkout(String directory) {
+    Path checkout = Path.of(directory).toAbsolutePath().normalize();
+    if (!Files.isDirectory(checkout.resolve("webapp/target/wlp"))) {
+      throw new LauncherException(
+          checkout + " is not a built checkout. Run ./failover demo there once to build it.");
+    }
+    return checkout;
+  }
+
+  /** Starts the command, with free ports for those that the variables do not set. */
+  static LauncherProcess start(
+      List<String> command, Map<String, String> variables, Path log, CommandContext context) {
+    Map<String, String> environment = new HashMap<>(variables);
+    for (String port : List.of("FAILOVER_HTTP_PORT", "FAILOVER_HTTPS_PORT", "FAILOVER_AGENT_PORT")) {
+      environment.computeIfAbsent(port, _ -> Integer.toString(PortAllocator.shared().next()));
+    }
+    try {
+      return new LauncherProcess(
+          ChildProcess.start(
+              new ProcessUser.CurrentOsUser(), command, environment, log.resolveSibling("."), log),
+          context);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot run " + command.getFirst(), e);
+    }
+  }
+
+  void awaitOutput(String text) {
+    if (!context.await(TIMEOUT, POLL, () -> process.logTail().contains(text) || !process.isAlive())
+        || !process.isAlive()) {
+      throw new LauncherException("Failover Dashboard did not start:\n" + process.logTail());
+    }
+  }
+
+  /** Returns the resource usage of the Liberty process. */
+  ProcessStats instance() {
+    long pid =
+        ProcessHandle.of(process.pid()).stream()
+            .flatMap(ProcessHandle::descendants)
+            .filter(child -> child.info().command().orElse("").endsWith("/java"))
+            .findFirst()
+            .orElseThrow()
+            .pid();
+    return new ProcessStats(pid, context.time());
+  }
+
+  void stop() {
+    process.signal(Signal.TERM);
+    if (!process.awaitExit(TIMEOUT)) {
+      throw new LauncherException("Failover Dashboard did not stop:\n" + process.logTail());
+    }
+  }
+}
