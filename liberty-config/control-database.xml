@@ -37,9 +37,11 @@
   <!--
     Timeouts are short so that callers fail fast when the control database is unavailable. Connections are validated before
     use, so a database restart causes no errors. Inject this with shareable = false: a shareable connection stays bound to
-    its thread until the thread's work ends, and supervisor threads never end.
+    its thread until the thread's work ends, and supervisor threads never end. The statement cache holds all periodic
+    queries; with the default of 10 they evict each other.
   -->
-  <dataSource id="control" jndiName="jdbc/control" isolationLevel="TRANSACTION_READ_COMMITTED" validationTimeout="2s">
+  <dataSource id="control" jndiName="jdbc/control" isolationLevel="TRANSACTION_READ_COMMITTED" validationTimeout="2s"
+              statementCacheSize="100">
     <jdbcDriver libraryRef="postgresql"/>
     <connectionManager minPoolSize="2" maxPoolSize="${failover.db.connections}" connectionTimeout="2s" maxIdleTime="10m"
                        agedTimeout="10m" purgePolicy="EntirePool"/>

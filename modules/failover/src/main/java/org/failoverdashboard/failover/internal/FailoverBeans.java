@@ -15,6 +15,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.ConnectionScope;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -75,7 +76,7 @@ class FailoverBeans {
     FailoverAssembly failover =
         new FailoverAssembly(
             new FailoverAssembly.FailoverDependencies(
-                database,
+                ConnectionScope.wrap(database),
                 store,
                 control,
                 controlRegion,

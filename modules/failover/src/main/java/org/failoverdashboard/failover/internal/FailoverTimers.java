@@ -14,14 +14,20 @@ import jakarta.ejb.TimerConfig;
 import jakarta.ejb.TimerService;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.common.postgres.ConnectionScope;
+import org.failoverdashboard.common.time.PeriodicLoop;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.internal.FailoverAssembly.FailoverTask;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
-/** Runs the failover module's periodic tasks on EJB timers, and forwards inventory changes. */
+/** Runs the failover module's periodic tasks , and forwards inventory changes. */
 @Singleton
 @Startup
 @DependsOn("MonitoringTimers") // a failover that is running at shutdown needs the probes
@@ -33,21 +39,42 @@ public class FailoverTimers {
 
   @Inject private FailoverAssembly failover;
   @Inject private Inventory inventory;
+  @Inject private Time time;
   @Resource private TimerService timers;
+
+  @Resource(lookup = THREADS)
+  private ManagedThreadFactory threads;
+
+  private final List<Thread> loops = new ArrayList<>();
 
   /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
     unlessLocalCopy(failover::inventoryChanged);
     for (FailoverTask failoverTask : FailoverTask.values()) {
-      timers.createIntervalTimer(
-          0, failoverTask.every().toMillis(), new TimerConfig(failoverTask.name(), false));
+      if (failoverTask.every().toMillis() < 1_000) {
+        Runnable task = () -> unlessLocalCopy(() -> failover.perform(failoverTask));
+        loops.add(
+            new PeriodicLoop("failover-" + failoverTask, failoverTask.every(), task, time)
+                .start(threads));
+      } else {
+        timers.createIntervalTimer(
+            0, failoverTask.every().toMillis(), new TimerConfig(failoverTask.name(), false));
+      }
     }
   }
 
   @Timeout
   void due(Timer timer) {
-    unlessLocalCopy(() -> failover.perform(FailoverTask.valueOf((String) timer.getInfo())));
+    FailoverTask task = FailoverTask.valueOf((String) timer.getInfo());
+    Runnable work = () -> unlessLocalCopy(() -> failover.perform(task));
+    if (task == FailoverTask.RECORDS) {
+      // A dozen short queries. Other tasks wait for nodes, and must not hold a connection
+      // meanwhile.
+      ConnectionScope.run(work);
+    } else {
+      work.run();
+    }
   }
 
   /** The local copy may name a former primary, so acting on it could fence the current one. */
@@ -64,6 +91,7 @@ public class FailoverTimers {
 
   @PreDestroy
   void stop() {
+    loops.forEach(Thread::interrupt);
     failover.stop();
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.domain;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,7 @@ public final class RoundTripEstimator {
   }
 
   private final Map<Way, List<Measured>> measured = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> sampledAt = new ConcurrentHashMap<>();
 
   /** Records the samples from the primary's latest response, once per response. */
   public void addSamples(ClusterObservations seen) {
@@ -55,7 +57,8 @@ public final class RoundTripEstimator {
             .filter(primary -> primary.current().isPresent())
             .map(NodeObservations::lastAnswer)
             .orElse(null);
-    if (answer == null) {
+    if (answer == null
+        || Objects.equals(sampledAt.put(answer.node(), answer.atNanos()), answer.atNanos())) {
       return;
     }
     answer.answer().stream()
@@ -107,9 +110,12 @@ public final class RoundTripEstimator {
     if (before.getLast().atNanos() == now.atNanos()) {
       return before;
     }
-    List<Measured> all =
-        Stream.concat(before.stream().filter(it -> it.lately(now.atNanos())), Stream.of(now))
-            .toList();
-    return all.subList(Math.max(0, all.size() - MOST_REMEMBERED), all.size());
+    // Expired samples are filtered when they are read, which is rare.
+    List<Measured> all = new ArrayList<>(before);
+    if (all.size() == MOST_REMEMBERED) {
+      all.removeFirst();
+    }
+    all.add(now);
+    return all;
   }
 }

@@ -13,9 +13,14 @@ import jakarta.ejb.TimerConfig;
 import jakarta.ejb.TimerService;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.common.time.PeriodicLoop;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly.MonitoringTask;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
@@ -29,14 +34,27 @@ public class MonitoringTimers {
   public static final String THREADS = "java:app/concurrent/monitoring";
 
   @Inject private MonitoringAssembly monitoring;
+  @Inject private Time time;
   @Resource private TimerService timers;
+
+  @Resource(lookup = THREADS)
+  private ManagedThreadFactory threads;
+
+  private final List<Thread> loops = new ArrayList<>();
 
   /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
     for (MonitoringTask monitoringTask : MonitoringTask.values()) {
-      timers.createIntervalTimer(
-          0, monitoringTask.every().toMillis(), new TimerConfig(monitoringTask.name(), false));
+      if (monitoringTask.every().toMillis() < 1_000) {
+        Runnable task = () -> monitoring.perform(monitoringTask);
+        loops.add(
+            new PeriodicLoop("monitoring-" + monitoringTask, monitoringTask.every(), task, time)
+                .start(threads));
+      } else {
+        timers.createIntervalTimer(
+            0, monitoringTask.every().toMillis(), new TimerConfig(monitoringTask.name(), false));
+      }
     }
   }
 
@@ -51,6 +69,7 @@ public class MonitoringTimers {
 
   @PreDestroy
   void stop() {
+    loops.forEach(Thread::interrupt);
     monitoring.stop();
   }
 }

@@ -2,32 +2,18 @@ package org.failoverdashboard.bench.live;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
-import java.util.function.BooleanSupplier;
-import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
-import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.lab.DemoTopology;
-import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.launcher.CliArguments;
-import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
-import java.util.HashMap;
 
 /** A launcher command, such as {@code ./failover start}, that runs as a child of a benchmark. */
 record LauncherProcess(ChildProcess process, CommandContext context) {
@@ -48,7 +34,8 @@ record LauncherProcess(ChildProcess process, CommandContext context) {
   static LauncherProcess start(
       List<String> command, Map<String, String> variables, Path log, CommandContext context) {
     Map<String, String> environment = new HashMap<>(variables);
-    for (String port : List.of("FAILOVER_HTTP_PORT", "FAILOVER_HTTPS_PORT", "FAILOVER_AGENT_PORT")) {
+    for (String port :
+        List.of("FAILOVER_HTTP_PORT", "FAILOVER_HTTPS_PORT", "FAILOVER_AGENT_PORT")) {
       environment.computeIfAbsent(port, _ -> Integer.toString(PortAllocator.shared().next()));
     }
     try {

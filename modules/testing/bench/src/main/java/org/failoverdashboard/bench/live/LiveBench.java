@@ -19,7 +19,8 @@ import org.failoverdashboard.launcher.StateDirectory;
 
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */
 public final class LiveBench {
-  private static final String OPTIONS = "part servers regions sessions many seconds settle runs warm-up checkout";
+  private static final String OPTIONS =
+      "part servers regions sessions many seconds settle runs warm-up checkout";
 
   /** For the two instances on one machine; each watches every node over connections of its own. */
   private static final int NODES_OF_TWO = 100;
@@ -49,7 +50,10 @@ public final class LiveBench {
       int sessions,
       int many,
       Duration length,
-      Duration settle, int runs, Duration warmUp, Path checkout) {}
+      Duration settle,
+      int runs,
+      Duration warmUp,
+      Path checkout) {}
 
   private LiveBench(Settings settings, CommandContext commandContext) {
     this.settings = settings;
@@ -67,8 +71,11 @@ public final class LiveBench {
             parsed.count("sessions", 1_000),
             parsed.count("many", 10_000),
             Duration.ofSeconds(parsed.count("seconds", 20)),
-            Duration.ofSeconds(parsed.count("settle", 30)), parsed.count("runs", 1), Duration.ofSeconds(parsed.count("warm-up", 150)),
- LauncherProcess.checkout(parsed.option("checkout", commandContext.repository().toString())));
+            Duration.ofSeconds(parsed.count("settle", 30)),
+            parsed.count("runs", 1),
+            Duration.ofSeconds(parsed.count("warm-up", 150)),
+            LauncherProcess.checkout(
+                parsed.option("checkout", commandContext.repository().toString())));
     new LiveBench(settings, commandContext).measure();
   }
 
@@ -97,8 +104,11 @@ public final class LiveBench {
   }
 
   private void on(Path directory, int nodes, List<Part> parts) {
-    LoadTestEnvironment[] set = new LoadTestEnvironment[1]; CliConsole console = commandContext.console();
-CommandContext measured = new CommandContext(settings.checkout(), commandContext.variables(), commandContext.time(), console);
+    LoadTestEnvironment[] set = new LoadTestEnvironment[1];
+    CliConsole console = commandContext.console();
+    CommandContext measured =
+        new CommandContext(
+            settings.checkout(), commandContext.variables(), commandContext.time(), console);
     console.step(
         "Starting Failover Dashboard and " + nodes + " regions with a node each",
         () ->

@@ -4,7 +4,6 @@ import java.time.Duration;
 import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
-import org.failoverdashboard.embedded.DashboardServer;
 
 /** Measures the latency and resource cost of pushing changes to browsers. */
 final class PushBench {
@@ -32,7 +31,14 @@ final class PushBench {
           browsers.open(settings.sessions());
           stage.environment().pause(CATCH_UP);
           measurements.state("push", "run", run, "");
-          measureRun(stage, browsers, settings.sessions(), settings.length(), "push", P99_MS, measurements);
+          measureRun(
+              stage,
+              browsers,
+              settings.sessions(),
+              settings.length(),
+              "push",
+              P99_MS,
+              measurements);
         }
       }
     }
@@ -50,7 +56,8 @@ final class PushBench {
       measurements.ask("many", "heap per session", each, "KB", KB_PER_SESSION);
       try (ReadOnlyToggler changes = stage.fewChanges()) {
         stage.environment().pause(MANY_WARM_UP);
-        measureRun(stage, browsers, settings.many(), settings.length(), "many", MANY_P99_MS, measurements);
+        measureRun(
+            stage, browsers, settings.many(), settings.length(), "many", MANY_P99_MS, measurements);
       }
     }
   }
@@ -59,7 +66,14 @@ final class PushBench {
     return new SimulatedBrowsers(stage.door(stage.first()), stage.environment());
   }
 
-  private static void measureRun(LoadTestEnvironment stage, SimulatedBrowsers browsers, int sessions, Duration length, String part, double p99Ms, Measurements measurements) {
+  private static void measureRun(
+      LoadTestEnvironment stage,
+      SimulatedBrowsers browsers,
+      int sessions,
+      Duration length,
+      String part,
+      double p99Ms,
+      Measurements measurements) {
     ProcessStats processStats = stage.vitals(stage.first());
     browsers.restart();
     ProcessStats.Moment begun = processStats.now();

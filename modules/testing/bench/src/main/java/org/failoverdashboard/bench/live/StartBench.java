@@ -1,7 +1,5 @@
 package org.failoverdashboard.bench.live;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.ResultFile;
-import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
@@ -39,7 +34,6 @@ public final class StartBench {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(50);
 
-  
   private static final double RESIDENT_MB = 500;
   private static final double IDLE_PERCENT = 5;
 
@@ -119,7 +113,8 @@ public final class StartBench {
     LauncherProcess launcher =
         LauncherProcess.start(
             List.of(command.toString(), "start", "--data", directory.resolve("data").toString()),
-            Map.of("FAILOVER_ADMIN_PASSWORD", password, "FAILOVER_HTTP_PORT", Integer.toString(port)),
+            Map.of(
+                "FAILOVER_ADMIN_PASSWORD", password, "FAILOVER_HTTP_PORT", Integer.toString(port)),
             directory.resolve("start.log"),
             commandContext);
     launcher.awaitOutput("is ready");
