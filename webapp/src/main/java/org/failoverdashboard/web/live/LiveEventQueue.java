@@ -6,11 +6,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedTransferQueue;
-import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -29,6 +26,7 @@ import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.DashboardStateService;
+import org.failoverdashboard.web.live.status.DegradedComponents;
 import org.failoverdashboard.web.live.status.InstanceStatusService;
 import org.failoverdashboard.web.live.status.ReadinessSummaries;
 import org.failoverdashboard.web.metrics.PushMetrics;
@@ -49,12 +47,10 @@ public class LiveEventQueue {
   /** Of so many frames to a browser one is timed: to write each down took 6 % of sending them. */
   private static final int TIMED = 16;
 
-  /** About what 1,000 nodes say in a second. */
-  private static final int TAKEN_AT_ONCE = 2_000;
+  private final LiveFeedRunner runner =
+      new LiveFeedRunner(this::newFeed, this::currentState, this::countSessions);
 
-  /** Lock-free, because producers hold a cluster lock and must not block. */
-  private final BlockingQueue<Change> changes = new LinkedTransferQueue<>();
-
+  @Inject private DegradedComponents components;
   @Inject private DashboardStateService stateService;
   @Inject private InstanceStatusService observers;
   @Inject private FaultSimulationService simulationService;
@@ -67,9 +63,9 @@ public class LiveEventQueue {
 
   /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
   void changed(@Observes @Priority(0) ClusterViewChanged changed) {
-    ClusterView shown = simulationService.applyTo(changed.view());
-    changes.add(
-        new Change.ViewChanged(new UpdateThrottle.Due(shown, changed.at(), changed.atNanos())));
+
+    runner.offer(
+        () -> new Change.ViewChanged(shown(changed.view(), changed.at(), changed.atNanos())));
   }
 
   void changed(@Observes ReadinessChanged changed) {
@@ -85,21 +81,20 @@ public class LiveEventQueue {
     long since = time.nanoTime();
     Instant at = time.now();
     live.cluster(cluster)
-        .map(simulationService::applyTo)
-        .map(view -> new Change.ReadinessMoved(new UpdateThrottle.Due(view, at, since), readiness))
-        .ifPresent(changes::add);
+        .ifPresent(view ->
+            runner.offer(() -> new Change.ReadinessMoved(shown(view, at, since), readiness)));
   }
 
   void changed(@Observes IncidentChanged changed) {
-    changes.add(new Change.IncidentMoved(changed.incident(), time.nanoTime()));
+    runner.offer(() -> new Change.IncidentMoved(changed.incident(), time.nanoTime()));
   }
 
   void recorded(@Observes RecordedEvent recorded) {
-    changes.add(new Change.Happened(recorded.event(), time.nanoTime()));
+    runner.offer(() -> new Change.Happened(recorded.event(), time.nanoTime()));
   }
 
   void changed(@Observes PeerViewChanged changed) {
-    changes.add(
+    runner.offer(() ->
         new Change.SightMoved(
             changed.sight().observer(),
             InstanceStatusService.item(changed.sight()),
@@ -107,38 +102,38 @@ public class LiveEventQueue {
   }
 
   void changed(@Observes InventoryChanged changed) {
-    changes.add(new Change.InventoryMoved());
+    runner.offer(Change.InventoryMoved::new);
   }
 
   /** Rare, and every cluster may look another way: everybody gets everything anew. */
   void changed(@Observes SimulationsChanged changed) {
-    changes.add(new Change.InventoryMoved());
+    runner.offer(Change.InventoryMoved::new);
   }
 
   /** A second has passed. */
   void tick(List<Degraded> degraded) {
-    changes.add(new Change.ObserversMoved(observers.now(), time.nanoTime()));
-    changes.add(new Change.Tick(degraded));
+    runner.offer(() -> new Change.ObserversMoved(observers.now(), time.nanoTime()));
+    runner.offer(() -> new Change.Tick(degraded));
     summaries.due(live.clusters()).forEach(this::reassess);
   }
 
   /** A browser came; it is sent what its owner may see until {@link #leave}. */
   BrowserChannel join(Wire wire, VisibleClusters visibleClusters, Change.@Nullable Seen seen) {
     BrowserChannel channel = new BrowserChannel(wire, visibleClusters, ROOM, new ChannelListener());
-    changes.add(new Change.Joined(channel, seen));
+    runner.join(new Change.Joined(channel, seen));
     return channel;
   }
 
   void leave(BrowserChannel channel) {
-    changes.add(new Change.Left(channel));
+    runner.offer(() -> new Change.Left(channel));
   }
 
   /** Feeds the browsers until the thread is interrupted. */
   void run() {
-    LiveFeed feed = new LiveFeed(idGenerator.next().toString(), stateService::now, json, time);
+
     while (!Thread.currentThread().isInterrupted()) {
       try {
-        step(feed);
+        runner.step();
       } catch (InterruptedException stopping) {
         Thread.currentThread().interrupt();
       } catch (RuntimeException broken) {
@@ -147,20 +142,33 @@ public class LiveEventQueue {
     }
   }
 
-  /**
-   * What waits is taken before anything is sent: of many views only the last counts. Not without
-   * end, since more may come meanwhile than is taken.
-   */
-  private void step(LiveFeed feed) throws InterruptedException {
-    OptionalLong due = feed.nextFlush();
-    Change next =
-        due.isEmpty() ? changes.take() : changes.poll(due.getAsLong(), TimeUnit.NANOSECONDS);
-    for (int taken = 1; next != null; taken++) {
-      feed.accept(next);
-      next = taken < TAKEN_AT_ONCE ? changes.poll() : null;
+  private LiveFeed newFeed() {
+    return new LiveFeed(idGenerator.next().toString(), stateService::now, json, time);
+  }
+
+  private List<Change> currentState() {
+    long since = time.nanoTime();
+    Instant at = time.now();
+    List<Change> state = new ArrayList<>();
+    for (ClusterView view : live.clusters()) {
+      UpdateThrottle.Due due = shown(view, at, since);
+      ClusterStatus.Ready readiness = summaries.of(view.id());
+      state.add(
+          readiness == null
+              ? new Change.ViewChanged(due)
+              : new Change.ReadinessMoved(due, readiness));
     }
-    feed.flush();
-    metrics.sessions(feed.sessions());
+    state.add(new Change.ObserversMoved(observers.now(), since));
+    state.add(new Change.Tick(components.degraded()));
+    return state;
+  }
+
+  private UpdateThrottle.Due shown(ClusterView view, Instant at, long sinceNanos) {
+    return new UpdateThrottle.Due(simulationService.applyTo(view), at, sinceNanos);
+  }
+
+  private void countSessions(int sessions) {
+    metrics.sessions(sessions);
   }
 
   /** What becomes of one browser's frames. */
@@ -176,7 +184,7 @@ public class LiveEventQueue {
 
     @Override
     public void readsAgain(BrowserChannel channel) {
-      changes.add(new Change.ReadsAgain(channel));
+      runner.offer(() -> new Change.ReadsAgain(channel));
     }
   }
 }

@@ -47,6 +47,9 @@ final class LiveFeed {
   /** After this time the browser must reconnect and authenticate again. */
   private static final Duration LONGEST_SESSION = Duration.ofHours(1);
 
+  /** The feed outlives its last browser by this time, so that the browser can resume. */
+  private static final int LINGER_SECONDS = 30;
+
   private final String run;
   private final SerializedPush.Writer writer;
   private final BrowserCatchUp browserCatchUp;
@@ -73,9 +76,10 @@ final class LiveFeed {
   private String epoch;
 
   private int restarts;
+  private int secondsUnused;
 
   /**
-   * @param epoch names this run of this instance
+   * @param epoch unique to this feed
    * @param picture all that is visible, now; answered from memory
    */
   LiveFeed(
@@ -170,6 +174,11 @@ final class LiveFeed {
         : OptionalLong.empty();
   }
 
+  /** Whether no browser is connected or likely to resume. */
+  boolean isUnused() {
+    return secondsUnused >= LINGER_SECONDS && browserCatchUp.isEmpty();
+  }
+
   int sessions() {
     return channels.size();
   }
@@ -196,6 +205,9 @@ final class LiveFeed {
       }
     });
     channels.keySet().removeIf(BrowserChannel::closed);
+    if (channels.isEmpty()) {
+      secondsUnused++;
+    }
     partial.clear();
     channels.keySet().forEach(this::remember);
     if (!parts.equals(degraded)) {
@@ -213,6 +225,7 @@ final class LiveFeed {
   }
 
   private void admitted(BrowserChannel channel, long now) {
+    secondsUnused = 0;
     channels.putIfAbsent(channel, now);
     remember(channel);
   }

@@ -34,7 +34,7 @@ public class DegradedComponents {
   private volatile List<Degraded> degraded = List.of();
 
   /** As of the last {@link #check}. */
-  List<Degraded> degraded() {
+  public List<Degraded> degraded() {
     return degraded;
   }
 

@@ -1,0 +1,97 @@
+package org.failoverdashboard.web.live;
+
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.failoverdashboard.web.live.LiveFeed.Change;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link LiveFeed} only while browsers use it. Without one, changes are not even built.
+ *
+ * <p>Invariant: each feed has its own queue, which exists before the feed reads the current state.
+ * So a feed misses no change, and receives none that was left over from an earlier feed.
+ */
+final class LiveFeedRunner {
+  /** Limits a batch, because changes may arrive faster than they are taken. */
+  private static final int MAX_BATCH = 2_000;
+
+  private final Supplier<LiveFeed> feeds;
+  private final Supplier<List<Change>> currentState;
+  private final IntConsumer sessions;
+
+  /** Null while idle. Lock-free, because producers hold a cluster lock and must not block. */
+  private volatile @Nullable BlockingQueue<Change> changes;
+
+  private @Nullable LiveFeed feed;
+
+  /**
+   * @param feeds creates a feed with a new epoch
+   * @param currentState describes the present, which a new feed compares later changes with
+   * @param sessions receives the number of connected browsers
+   */
+  LiveFeedRunner(
+      Supplier<LiveFeed> feeds, Supplier<List<Change>> currentState, IntConsumer sessions) {
+    this.feeds = feeds;
+    this.currentState = currentState;
+    this.sessions = sessions;
+  }
+
+  /** Builds and queues a change if a feed is running. Snapshots must already include the change. */
+  void offer(Supplier<Change> change) {
+    BlockingQueue<Change> queue = changes;
+    if (queue != null) {
+      queue.add(change.get());
+    }
+  }
+
+  /** Queues a new browser, and starts a feed if none is running. */
+  synchronized void join(Change.Joined joined) {
+    if (changes == null) {
+      changes = new LinkedTransferQueue<>();
+      notifyAll();
+    }
+    offer(() -> joined);
+  }
+
+  /** Waits for changes and sends one batch. Only the push thread calls this. */
+  void step() throws InterruptedException {
+    BlockingQueue<Change> queue = awaitBrowser();
+    LiveFeed running = feed;
+    if (running == null) {
+      running = feeds.get();
+      feed = running;
+      currentState.get().forEach(running::accept);
+    }
+    OptionalLong due = running.nextFlush();
+    Change next = due.isEmpty() ? queue.take() : queue.poll(due.getAsLong(), TimeUnit.NANOSECONDS);
+    for (int taken = 1; next != null; taken++) {
+      running.accept(next);
+      next = taken < MAX_BATCH ? queue.poll() : null;
+    }
+    running.flush();
+    sessions.accept(running.sessions());
+    if (running.isUnused()) {
+      stopIfEmpty(queue);
+    }
+  }
+
+  private synchronized BlockingQueue<Change> awaitBrowser() throws InterruptedException {
+    while (changes == null) {
+      wait();
+    }
+    return changes;
+  }
+
+  /** A queue that is not empty may hold a browser that has just joined. */
+  private synchronized void stopIfEmpty(BlockingQueue<Change> queue) {
+    if (queue.isEmpty()) {
+      changes = null;
+      feed = null;
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package org.failoverdashboard.web.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.primary;
+
+import java.util.List;
+import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.web.json.JsonMapperProducer;
+import org.failoverdashboard.web.live.LiveFeed.Change;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.DashboardState;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class LiveFeedRunnerTest implements BrowserChannel.Listener {
+  private final ManualTime time = new ManualTime();
+  private int feeds;
+  private int built;
+  private final LiveFeedRunner runner =
+      new LiveFeedRunner(this::newFeed, this::currentState, _ -> {});
+
+  @Test
+  void buildsNoChangeBeforeTheFirstBrowser() {
+    offerView(2);
+
+    assertThat(built).isZero();
+    assertThat(feeds).isZero();
+  }
+
+  @Test
+  void firstBrowserGetsASnapshotAndThenChangesWithTheEarlierReadiness()
+      throws InterruptedException {
+    FakeWire browser = FakeWire.fast();
+    join(browser, null);
+    offerView(2);
+    runner.step();
+
+    assertThat(browser.sent).hasSize(2);
+    assertThat(browser.sent.getFirst()).contains("\"snapshot\"");
+    assertThat(browser.sent.getLast()).contains("\"term\":2", "\"findings\":7");
+  }
+
+  @Test
+  void onlyBrowserResumesAfterAShortDisconnect() throws InterruptedException {
+    assertThat(reconnectAfter(20)).contains("\"resumed\"", "\"term\":2");
+  }
+
+  @Test
+  void stopsAfterTheLastBrowserLeftAndRestartsWithASnapshot() throws InterruptedException {
+    assertThat(reconnectAfter(40)).contains("\"snapshot\"", "epoch2");
+    assertThat(built).isZero();
+  }
+
+  private String reconnectAfter(int seconds) throws InterruptedException {
+    BrowserChannel channel = join(FakeWire.fast(), null);
+    tick(100);
+    runner.offer(() -> new Change.Left(channel));
+    tick(seconds);
+    offerView(2);
+    FakeWire browser = FakeWire.fast();
+    join(browser, new Change.Seen("epoch1", 1));
+    return String.join("", browser.sent);
+  }
+
+  private void tick(int seconds) throws InterruptedException {
+    for (int i = 0; i < seconds; i++) {
+      runner.offer(() -> new Change.Tick(List.of()));
+    }
+    runner.step();
+  }
+
+  private BrowserChannel join(FakeWire wire, Change.@Nullable Seen seen)
+      throws InterruptedException {
+    BrowserChannel channel =
+        new BrowserChannel(wire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 100), this);
+    runner.join(new Change.Joined(channel, seen));
+    runner.step();
+    return channel;
+  }
+
+  private void offerView(long term) {
+    runner.offer(() -> {
+      built++;
+      return new Change.ViewChanged(view(term));
+    });
+  }
+
+  private UpdateThrottle.Due view(long term) {
+    return new UpdateThrottle.Due(orders(term, primary()), time.now(), time.nanoTime());
+  }
+
+  private List<Change> currentState() {
+    return List.of(
+        new Change.ReadinessMoved(view(1), new ClusterStatus.Ready(false, true, false, 7)));
+  }
+
+  private LiveFeed newFeed() {
+    feeds++;
+    DashboardState empty =
+        new DashboardState(
+            "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
+            List.of());
+    return new LiveFeed("epoch" + feeds, _ -> empty, new JsonMapperProducer().mapper(), time);
+  }
+
+  @Override
+  public void sent(WebSocketFrame frame) {}
+
+  @Override
+  public void readsAgain(BrowserChannel channel) {}
+}
