@@ -8,6 +8,7 @@ import org.failoverdashboard.bench.failover.RegionBench;
 import org.failoverdashboard.bench.history.HistoryBench;
 import org.failoverdashboard.bench.live.AccessBench;
 import org.failoverdashboard.bench.live.AlertsBench;
+import org.failoverdashboard.bench.live.IdleBench;
 import org.failoverdashboard.bench.live.LiveBench;
 import org.failoverdashboard.bench.live.StartBench;
 import org.failoverdashboard.bench.regions.ThreeRegionsBench;
@@ -34,6 +35,7 @@ public final class Bench {
       case "region" -> RegionBench.run(options, commandContext);
       case "three-regions" -> ThreeRegionsBench.run(options, commandContext);
       case "start" -> StartBench.run(options, commandContext);
+      case "idle" -> IdleBench.run(options, commandContext);
       case "live" -> LiveBench.run(options, commandContext);
       case "access" -> AccessBench.run(options, commandContext);
       case "history" -> HistoryBench.run(options, commandContext);
@@ -43,7 +45,7 @@ public final class Bench {
           throw new LauncherException(
               "There is no benchmark '"
                   + name
-                  + "'; there are: failover, clients, floor, region, start, live, access, history, alerts,"
+                  + "'; there are: failover, clients, floor, region, start, idle, live, access, history, alerts,"
                   + " soak, three-regions.");
     }
   }
