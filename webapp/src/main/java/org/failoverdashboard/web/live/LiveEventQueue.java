@@ -130,8 +130,8 @@ public class LiveEventQueue {
 
   /** Feeds the browsers until the thread is interrupted. */
   void run() {
-// Registers the metrics, which must exist before the first browser connects.
-countSessions(0);
+    // Registers the metrics, which must exist before the first browser connects.
+    countSessions(0);
 
     while (!Thread.currentThread().isInterrupted()) {
       try {
