@@ -20,7 +20,11 @@ public final class Browser {
   static final String REFRESH = "failover_refresh";
 
   private final CookieManager cookies = new CookieManager(null, CookiePolicy.ACCEPT_ALL);
-  private final HttpClient http = HttpClient.newBuilder().cookieHandler(cookies).build();
+
+  /** Browsers never upgrade plain HTTP to HTTP/2. */
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(cookies).build();
+
   private final URI base;
 
   public Browser(URI base) {
