@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.writers.WriterSession;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -19,7 +21,7 @@ import org.postgresql.PGConnection;
  * PostgreSQL and the machine impose.
  */
 public final class BaselineFailover {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(2);
 
   private final LabCluster cluster;
@@ -31,48 +33,93 @@ public final class BaselineFailover {
   }
 
   /**
-   * Each since the blow, in ms.
+   * The times since the start, in ms.
    *
-   * @param detected the session has ended and a new one was refused
-   * @param promoted the successor has left recovery
-   * @param written a commit on it is acknowledged, by another standby, too
+   * @param detected the primary's session has ended and a new one was refused
+   * @param promoted the new primary has left recovery
+   * @param written it has acknowledged a synchronous commit
    */
   public record Moments(double detected, double promoted, double written) {}
 
-  /**
-   * Kills the primary of a cluster of three and has the next node replace it; returns when the old
-   * one streams again.
-   */
-  public Moments run() throws SQLException, InterruptedException {
-    LabNode old = cluster.primary().orElseThrow(() -> new LabException("There is no primary."));
-    List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != old).toList();
-    LabNode successor = standbys.getFirst();
-    Moments moments = replace(old, successor, standbys.getLast());
-    cluster.rejoin(old.name(), successor.name());
-    return moments;
+  /** Kills and replaces the primary of a three-node cluster. The caller rejoins it. */
+  public Moments failOver(LabNode primary) throws SQLException, InterruptedException {
+    try (Connection session = open(primary)) {
+      Thread killer = Thread.ofVirtual().unstarted(primary.server()::killHost);
+      Moments moments =
+          replace(
+              primary,
+              () -> {
+                killer.start();
+                awaitEnd(session, primary);
+              });
+      killer.join();
+      return moments;
+    }
   }
 
-  private Moments replace(LabNode old, LabNode successor, LabNode other)
+  /**
+   * Makes the primary read-only, disconnects its clients and replaces it. The caller rejoins it.
+   */
+  public Moments switchOver(LabNode primary) throws SQLException, InterruptedException {
+    try (Connection session = open(primary)) {
+      return replace(
+          primary,
+          () -> {
+            execute(session, "alter system set default_transaction_read_only = on");
+            execute(session, "select pg_reload_conf()");
+            execute(
+                session,
+                "select pg_terminate_backend(pid) from pg_stat_activity where usename <> current_user and backend_type = 'client backend'");
+          });
+    }
+  }
+
+  private Moments replace(LabNode primary, Work stopWrites)
       throws SQLException, InterruptedException {
-    try (Connection watch = open(old);
-        Connection first = open(successor);
-        Connection second = open(other);
-        WriterSession writer =
-            WriterSession.open(successor.address(), cluster.writer(), PATIENCE)) {
+    List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != primary).toList();
+    try (Standby first = new Standby(standbys.getFirst());
+        Standby second = new Standby(standbys.getLast())) {
+      long start = time.nanoTime();
+      stopWrites.run();
+      double detected = since(start);
+      together(first::detach, second::detach);
+      Standby ahead = first.received.compareTo(second.received) >= 0 ? first : second;
+      Standby behind = ahead == first ? second : first;
+      execute(ahead.control, "select pg_promote(false)");
+      until(ahead.control, "not pg_is_in_recovery()");
+      double promoted = since(start);
+      setUpstream(behind.control, cluster.conninfo(behind.node, ahead.node));
+      ahead.writer.commit(time.now().toEpochMilli(), time.now());
+      return new Moments(detected, promoted, since(start));
+    }
+  }
+
+  /** A standby with sessions that were opened before the measurement. */
+  private final class Standby implements AutoCloseable {
+    final LabNode node;
+    final Connection control;
+    final WriterSession writer;
+    Lsn received = Lsn.ZERO;
+
+    Standby(LabNode node) throws SQLException {
+      this.node = node;
+      this.control = open(node);
+      this.writer = WriterSession.open(node.address(), cluster.writer(), TIMEOUT);
       writer.isWritable();
-      long struck = time.nanoTime();
-      Thread blow = Thread.ofVirtual().start(() -> old.server().killHost());
-      awaitEnd(watch, old);
-      double detected = since(struck);
-      together(() -> cut(first), () -> cut(second));
-      execute(first, "select pg_promote(false)");
-      until(first, "not pg_is_in_recovery()");
-      double promoted = since(struck);
-      setUpstream(second, cluster.conninfo(other, successor));
-      writer.commit(time.now().toEpochMilli(), time.now());
-      double written = since(struck);
-      blow.join();
-      return new Moments(detected, promoted, written);
+    }
+
+    void detach() throws SQLException, InterruptedException {
+      setUpstream(control, "");
+      until(
+          control, "not exists (select from pg_stat_activity where backend_type = 'walreceiver')");
+      received =
+          Sql.one(control, "select pg_last_wal_receive_lsn()", row -> Lsn.parse(row.getString(1)));
+    }
+
+    @Override
+    public void close() throws SQLException {
+      writer.close();
+      control.close();
     }
   }
 
@@ -98,18 +145,13 @@ public final class BaselineFailover {
         watch.unwrap(PGConnection.class).getNotifications(0);
       }
     } catch (SQLException ended) {
-      // as it has to
+      // Expected after the kill.
     }
     try (Connection stillThere = open(old)) {
       throw new LabException(old.name() + " still responds " + stillThere + ".");
     } catch (SQLException refused) {
-      // as it has to
+      // Expected after the kill.
     }
-  }
-
-  private void cut(Connection standby) throws SQLException, InterruptedException {
-    setUpstream(standby, "");
-    until(standby, "not exists (select from pg_stat_activity where backend_type = 'walreceiver')");
   }
 
   private static void setUpstream(Connection standby, String conninfo) throws SQLException {
@@ -126,11 +168,11 @@ public final class BaselineFailover {
 
   private void until(Connection connection, String condition)
       throws SQLException, InterruptedException {
-    long limit = time.nanoTime() + PATIENCE.toNanos();
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!holds(connection, condition)) {
       if (time.nanoTime() - limit > 0) {
         throw new LabException(
-            "Timed out after " + PATIENCE.toSeconds() + " s waiting for " + condition);
+            "Timed out after " + TIMEOUT.toSeconds() + " s waiting for " + condition);
       }
       time.sleep(POLL);
     }

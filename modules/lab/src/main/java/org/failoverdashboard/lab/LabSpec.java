@@ -105,6 +105,30 @@ public record LabSpec(
         name, nodes, synchronous, parameters, megabytes, directory, user, proxied, installed);
   }
 
+  /**
+   * A copy with PostgreSQL 18's defaults instead of the lab's tuning. It keeps {@code
+   * wal_keep_size}, because the lab uses no replication slots.
+   */
+  public LabSpec withPostgresDefaults() {
+    return walSegmentsOf(16)
+        .with(
+            Map.of(
+                "wal_init_zero",
+                "on",
+                "wal_log_hints",
+                "off",
+                "wal_sender_timeout",
+                "60s",
+                "wal_receiver_timeout",
+                "60s",
+                "wal_receiver_status_interval",
+                "10s",
+                "io_method",
+                "worker",
+                "shared_buffers",
+                "128MB"));
+  }
+
   /** A copy for the programs below that directory, as {@code /usr/lib/postgresql/15}. */
   public LabSpec installedIn(Path home) {
     return new LabSpec(

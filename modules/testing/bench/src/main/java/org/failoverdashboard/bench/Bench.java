@@ -5,6 +5,7 @@ import org.failoverdashboard.bench.failover.BaselineFailoverBench;
 import org.failoverdashboard.bench.failover.ClientsBench;
 import org.failoverdashboard.bench.failover.FailoverBench;
 import org.failoverdashboard.bench.failover.RegionBench;
+import org.failoverdashboard.bench.failover.SummaryBench;
 import org.failoverdashboard.bench.history.HistoryBench;
 import org.failoverdashboard.bench.live.AccessBench;
 import org.failoverdashboard.bench.live.AlertsBench;
@@ -29,6 +30,7 @@ public final class Bench {
     String name = arguments.isEmpty() ? "" : arguments.getFirst();
     List<String> options = arguments.stream().skip(1).toList();
     switch (name) {
+      case "summary" -> SummaryBench.run(options, commandContext);
       case "failover" -> FailoverBench.run(options, commandContext);
       case "clients" -> ClientsBench.run(options, commandContext);
       case "floor" -> BaselineFailoverBench.run(options, commandContext);
@@ -45,7 +47,7 @@ public final class Bench {
           throw new LauncherException(
               "There is no benchmark '"
                   + name
-                  + "'; there are: failover, clients, floor, region, start, idle, live, access, history, alerts,"
+                  + "'; there are: summary, failover, clients, floor, region, start, idle, live, access, history, alerts,"
                   + " soak, three-regions.");
     }
   }

@@ -13,6 +13,7 @@ import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.lab.BaselineFailover;
 import org.failoverdashboard.lab.BaselineFailover.Moments;
 import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
@@ -26,6 +27,10 @@ import org.failoverdashboard.launcher.StateDirectory;
  */
 public final class BaselineFailoverBench {
   private static final Duration CALM = Duration.ofSeconds(2);
+
+  /** Keeps the rejoin's copy from delaying the first commit of another client. */
+  private static final Duration BEFORE_REJOIN = Duration.ofMillis(300);
+
   private static final String ROW = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
 
   /**
@@ -54,7 +59,7 @@ public final class BaselineFailoverBench {
     List<Moments> all = new ArrayList<>();
     for (int number = 1; number <= runs; number++) {
       commandContext.pause(CALM);
-      all.add(oneRun(cluster, commandContext));
+      all.add(oneRun(FailoverScenario.KILL, cluster, commandContext));
     }
     commandContext.console().print(table(all));
     Path file = commandContext.repository().resolve("target/bench/floor.json");
@@ -62,9 +67,20 @@ public final class BaselineFailoverBench {
     commandContext.console().print("Written to " + file);
   }
 
-  private static Moments oneRun(LabCluster cluster, CommandContext commandContext) {
+  /** Replaces the primary after a kill or in a switchover, and rejoins it. */
+  static Moments oneRun(
+      FailoverScenario scenario, LabCluster cluster, CommandContext commandContext) {
+    BaselineFailover baseline = new BaselineFailover(cluster, commandContext.time());
+    LabNode former = cluster.primary().orElseThrow();
     try {
-      return new BaselineFailover(cluster, commandContext.time()).run();
+      Moments moments =
+          scenario == FailoverScenario.KILL
+              ? baseline.failOver(former)
+              : baseline.switchOver(former);
+      commandContext.pause(BEFORE_REJOIN);
+      former.server().killHost();
+      cluster.rejoin(former.name(), cluster.primary().orElseThrow().name());
+      return moments;
     } catch (SQLException e) {
       throw new LauncherException("A bare failover failed: " + e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -3,7 +3,6 @@ package org.failoverdashboard.bench.failover;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
@@ -13,8 +12,6 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.RegionLatency;
-import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.lab.writers.LocalWriters;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -31,9 +28,6 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
  */
 public final class FailoverBench {
   static final String[] REGIONS = {"eu-central-1", "us-east-1", "ap-southeast-2"};
-  private static final Duration WRITE_EVERY = Duration.ofMillis(10);
-  private static final Duration LOCAL_EVERY = Duration.ofMillis(20);
-  private static final Duration LOCAL_PATIENCE = Duration.ofSeconds(2);
 
   private final FailoverSettings settings;
   private final CommandContext commandContext;
@@ -60,7 +54,7 @@ public final class FailoverBench {
     measure(system);
   }
 
-  /** A kill, the main job, has a place of its own as well. */
+  /** The kill scenario is also written to failover.json. */
   private Path write(FailoverScenario scenario, FailoverBenchResult result) {
     Path directory = commandContext.repository().resolve("target/bench");
     if (scenario == FailoverScenario.KILL) {
@@ -90,15 +84,12 @@ public final class FailoverBench {
 
   private void measure(LabDashboard system) {
     LabCluster cluster = cluster(system);
-    try (LabWriter writer =
-            LabWriter.start(cluster, WRITE_EVERY, settings.patience(), commandContext.time());
-        LocalWriters local =
-            LocalWriters.start(cluster, LOCAL_EVERY, LOCAL_PATIENCE, commandContext.time())) {
+    try (BenchClients clients =
+        BenchClients.start(cluster, settings.commitTimeout(), commandContext.time())) {
       settle();
       for (FailoverScenario scenario : settings.scenarios()) {
-        FailoverTrial trial =
-            new FailoverTrial(scenario, system, cluster, writer, local, commandContext);
-        tell(scenario, runs(trial, cluster, scenario));
+        FailoverTrial trial = new FailoverTrial(scenario, system, cluster, clients, commandContext);
+        report(scenario, runs(trial, cluster, scenario));
       }
     }
   }
@@ -121,7 +112,7 @@ public final class FailoverBench {
         runs);
   }
 
-  private void tell(FailoverScenario scenario, FailoverBenchResult result) {
+  private void report(FailoverScenario scenario, FailoverBenchResult result) {
     Path file = write(scenario, result);
     CliConsole console = commandContext.console();
     console.print("");
@@ -139,7 +130,7 @@ public final class FailoverBench {
     console.print("Written to " + file);
   }
 
-  /** A program that has just started still compiles itself, and takes two cores for it. */
+  /** The JIT compiler uses both cores for a while after startup. */
   private void settle() {
     commandContext
         .console()
@@ -148,10 +139,10 @@ public final class FailoverBench {
             () -> commandContext.pause(settings.settle()));
   }
 
-  /** The next failover follows a few seconds after the one before; no row may be too many. */
+  /** The runs are only seconds apart. */
   private InventoryForm withoutCoolDown(InventoryForm inventory) {
     Long maxLoss = settings.sync() ? null : Long.valueOf(DemoTopology.CATALOG_MAX_LOSS_BYTES);
-    // A silent primary of an asynchronous cluster is replaced only where its owner wants it so.
+    // With asynchronous replication, an unresponsive primary is not failed over by default.
     String whenSilent = settings.sync() ? null : "fail_over";
     PolicyForm policy =
         PolicyForm.fastest(maxLoss, 0L, 0L)
@@ -178,7 +169,7 @@ public final class FailoverBench {
     return on ? "on" : "off";
   }
 
-  private static String version(LabCluster cluster) {
+  static String version(LabCluster cluster) {
     try (Connection connection = cluster.primary().orElseThrow().server().connect("postgres")) {
       return Sql.one(connection, "SHOW server_version", row -> row.getString(1));
     } catch (SQLException e) {

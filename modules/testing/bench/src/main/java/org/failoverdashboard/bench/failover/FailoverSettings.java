@@ -11,11 +11,11 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 
 /**
- * What {@code bench failover} is asked for.
+ * The options of {@code bench failover}.
  *
- * @param proxies whether the network can be disturbed, at the price of the cores' time
- * @param settle how long a started program is left to compile itself
- * @param server parameters of PostgreSQL, on top of the lab's
+ * @param proxies whether connections pass through fault proxies, which cost CPU time
+ * @param settle the warm-up time after startup
+ * @param server PostgreSQL settings that override the lab's
  */
 record FailoverSettings(
     int runs,
@@ -66,12 +66,8 @@ record FailoverSettings(
         profile);
   }
 
-  /**
-   * After so long without an answer a client gives a commit up. Where its primary only falls
-   * silent, nothing else tells it to look for another.
-   */
-  Duration patience() {
-    return latency ? Duration.ofSeconds(1) : Duration.ofMillis(250);
+  Duration commitTimeout() {
+    return latency ? Duration.ofSeconds(1) : BenchClients.COMMIT_TIMEOUT;
   }
 
   String file(FailoverScenario scenario) {

@@ -31,8 +31,8 @@ final class FailoverTrial {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /** The writers write so long before the next blow. */
-  private static final Duration CALM = Duration.ofSeconds(2);
+  /** How long the clients write before each fault. */
+  static final Duration CALM = Duration.ofSeconds(2);
 
   /** How long after its successor's first commit the old primary is freed again. */
   private static final Duration FREED_AFTER = Duration.ofSeconds(3);
@@ -50,14 +50,13 @@ final class FailoverTrial {
       FailoverScenario scenario,
       LabDashboard system,
       LabCluster cluster,
-      LabWriter writer,
-      LocalWriters local,
+      BenchClients clients,
       CommandContext commandContext) {
     this.scenario = scenario;
     this.system = system;
     this.cluster = cluster;
-    this.writer = writer;
-    this.local = local;
+    this.writer = clients.writer();
+    this.local = clients.local();
     this.commandContext = commandContext;
     this.time = commandContext.time();
   }

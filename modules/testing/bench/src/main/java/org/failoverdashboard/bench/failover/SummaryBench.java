@@ -1,0 +1,168 @@
+package org.failoverdashboard.bench.failover;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
+import org.failoverdashboard.bench.failover.SummaryResult.Row;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.writers.AcknowledgedCommit;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.StateDirectory;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
+
+/**
+ * Implements {@code ./failover bench summary}: every scenario under both timing profiles, on
+ * default PostgreSQL settings. The floor and the profiles take turns, so that a change in the
+ * machine's speed affects all of them.
+ */
+public final class SummaryBench {
+  private final CommandContext context;
+  private final LabDashboard system;
+  private final LabCluster unmonitored;
+
+  private SummaryBench(CommandContext context, LabDashboard system, LabCluster unmonitored) {
+    this.context = context;
+    this.system = system;
+    this.unmonitored = unmonitored;
+  }
+
+  public static void run(List<String> arguments, CommandContext context) {
+    CliArguments options =
+        CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle"));
+    int runs = options.count("runs", 11);
+    Duration settle = Duration.ofSeconds(options.count("settle", 20));
+    Map<String, String> settings = options.settings("set");
+    List<FailoverScenario> scenarios =
+        Stream.of(options.option("scenario", "kill,switchover,hang,partition").split(","))
+            .map(FailoverScenario::of)
+            .toList();
+
+    SummaryBench bench =
+        context
+            .console()
+            .stepWithResult(
+                "Starting Failover Dashboard and three clusters", () -> start(context, settings));
+    context.console().step("Warming up", () -> context.pause(settle));
+    List<Row> rows = new ArrayList<>();
+    for (FailoverScenario scenario : scenarios) {
+      rows.addAll(bench.measure(scenario, runs));
+    }
+    bench.report(new SummaryResult(FailoverBench.version(bench.unmonitored), settings, rows));
+  }
+
+  private static SummaryBench start(CommandContext context, Map<String, String> settings) {
+    Path directory = StateDirectory.of(context.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    Function<String, LabSpec> spec =
+        name ->
+            LabSpec.synchronous(name, directory.resolve(name), FailoverBench.REGIONS)
+                .withPostgresDefaults()
+                .with(settings);
+    LabDashboard system =
+        LabDashboard.starting(
+            LabDashboard.Options.onFreePorts(context.repository(), directory, context.variables()),
+            context.time());
+    ShutdownHook.register("end-bench", system::close);
+    system.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));
+    LabCluster unmonitored = LabCluster.start(spec.apply("floor").withoutProxies(), context.time());
+    ShutdownHook.register("end-floor", unmonitored::close);
+    system.awaitReady();
+    SummaryBench bench = new SummaryBench(context, system, unmonitored);
+    bench.useProfile(TimingProfile.BALANCED);
+    return bench;
+  }
+
+  /** A timeout dominates a hang or partition, so these have no floor and need fewer runs. */
+  private List<Row> measure(FailoverScenario scenario, int runs) {
+    boolean hasFloor = scenario == FailoverScenario.KILL || scenario == FailoverScenario.SWITCHOVER;
+    int rounds = hasFloor ? runs : Math.ceilDiv(runs, 3);
+    List<Double> floor = new ArrayList<>();
+    Map<TimingProfile, List<Run>> results = new EnumMap<>(TimingProfile.class);
+    for (int round = 1; round <= rounds; round++) {
+      if (hasFloor) {
+        floor.add(measureFloor(scenario));
+      }
+      for (TimingProfile profile : TimingProfile.values()) {
+        Run run = measureOnce(scenario, profile);
+        results.computeIfAbsent(profile, _ -> new ArrayList<>()).add(run);
+        context
+            .console()
+            .print(
+                "%s, %s, run %d of %d: %.0f ms"
+                    .formatted(scenario.word(), profile.word(), round, rounds, run.rtoMs()));
+      }
+    }
+    return results.entrySet().stream()
+        .map(entry -> new Row(scenario.word(), entry.getKey().word(), entry.getValue(), floor))
+        .toList();
+  }
+
+  private Run measureOnce(FailoverScenario scenario, TimingProfile profile) {
+    useProfile(profile);
+    List<LabCluster> clusters = system.lab().clusters();
+    LabCluster cluster = scenario.needsProxies() ? clusters.getLast() : clusters.getFirst();
+    try (BenchClients clients =
+        BenchClients.start(cluster, BenchClients.COMMIT_TIMEOUT, context.time())) {
+      return new FailoverTrial(scenario, system, cluster, clients, context).run();
+    }
+  }
+
+  /** Returns the outage that the same clients see when the bare procedure replaces the primary. */
+  private double measureFloor(FailoverScenario scenario) {
+    try (BenchClients clients =
+        BenchClients.start(unmonitored, BenchClients.COMMIT_TIMEOUT, context.time())) {
+      context.pause(FailoverTrial.CALM);
+      BaselineFailoverBench.oneRun(scenario, unmonitored, context);
+      List<AcknowledgedCommit> commits = clients.writer().acknowledged();
+      for (int i = 1; i < commits.size(); i++) {
+        if (!commits.get(i).node().equals(commits.get(i - 1).node())) {
+          return (commits.get(i).nanoTime() - commits.get(i - 1).nanoTime()) / 1e6;
+        }
+      }
+      throw new LauncherException(
+          "The client did not reach the new primary of the floor cluster. Run the benchmark again on an idle machine.");
+    }
+  }
+
+  private void useProfile(TimingProfile profile) {
+    PolicyForm policy = PolicyForm.fastest(null, 0L, 0L).with(PolicyField.PROFILE, profile.word());
+    system.importInventory(inventory -> FailoverBench.withPolicy(inventory, policy));
+    system.awaitHealthy();
+  }
+
+  private void report(SummaryResult result) {
+    Path file = context.repository().resolve("target/bench/summary.json");
+    ResultFile.write(file, result);
+    context
+        .console()
+        .print(
+            "%nWrite outage on PostgreSQL %s with default settings%s, three nodes, ANY 1%n%n%s"
+                .formatted(
+                    result.pg(),
+                    result.settings().isEmpty() ? "" : " except " + result.settings(),
+                    result.table()));
+    if (result.lostRows() > 0 || result.lateCommits() > 0) {
+      throw new LauncherException(
+          "%d acknowledged rows were lost, and a second writer acknowledged %d. See %s"
+              .formatted(result.lostRows(), result.lateCommits(), file));
+    }
+    context
+        .console()
+        .print("No acknowledged row was lost, and no cluster had two writers. Written to " + file);
+  }
+}

@@ -1,0 +1,63 @@
+package org.failoverdashboard.bench.failover;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
+
+/**
+ * The measurements of {@code bench summary}.
+ *
+ * @param pg the servers' version
+ * @param settings the PostgreSQL settings given with {@code --set}
+ */
+record SummaryResult(String pg, Map<String, String> settings, List<Row> rows) {
+  private static final String LINE = "| %-10s | %-8s | %4s | %10s | %9s | %9s | %5s |%n";
+
+  /**
+   * One scenario under one timing profile.
+   *
+   * @param floorMs the outages of the bare procedure; empty if the scenario has none
+   */
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  record Row(String scenario, String profile, List<Run> runs, List<Double> floorMs) {
+    private String line() {
+      List<Double> outages = runs.stream().map(Run::rtoMs).toList();
+      return LINE.formatted(
+          scenario,
+          profile,
+          runs.size(),
+          Math.round(median(outages)),
+          Math.round(Collections.max(outages)),
+          floorMs.isEmpty() ? "" : Math.round(median(floorMs)),
+          floorMs.isEmpty()
+              ? ""
+              : String.format(Locale.ROOT, "%.2f", median(outages) / median(floorMs)));
+    }
+  }
+
+  /** Returns the headline table as Markdown. */
+  String table() {
+    return LINE.formatted(
+            "Scenario", "Profile", "Runs", "Median, ms", "Worst, ms", "Floor, ms", "Ratio")
+        + LINE.formatted("", "", "", "", "", "", "").replace(' ', '-')
+        + rows.stream().map(Row::line).collect(Collectors.joining());
+  }
+
+  int lostRows() {
+    return rows.stream().flatMap(row -> row.runs().stream()).mapToInt(Run::lostRows).sum();
+  }
+
+  int lateCommits() {
+    return rows.stream().flatMap(row -> row.runs().stream()).mapToInt(Run::lateCommits).sum();
+  }
+
+  private static double median(List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
+    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+  }
+}
