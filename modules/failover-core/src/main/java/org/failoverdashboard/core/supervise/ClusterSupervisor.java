@@ -279,6 +279,10 @@ public final class ClusterSupervisor {
     patroni.withdraw(seen.observations(), token);
     DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(seen);
     Decision decision = followed(snapshot, failovers.permitted(snapshot.decide(), seen), seen);
+    if (token != supervisorContext.leadership().token()) {
+      // A write with the old token would be refused, and the backoff would delay the failover.
+      return NextEvaluation.AT_ONCE;
+    }
     decisions.decided(snapshot, decision);
     boolean lost = repointStandbys(snapshot, decision, token);
     boolean changing = synchronousStandbys.reconcile(seen, snapshot, token);

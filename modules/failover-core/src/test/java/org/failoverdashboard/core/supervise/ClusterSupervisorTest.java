@@ -265,6 +265,21 @@ class ClusterSupervisorTest {
   }
 
   @Test
+  void failsOverWithoutBackoffAfterBecomingLeaderDuringTheVote() throws InterruptedException {
+    room.seen.observersRequired(2);
+    room.records.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
+    room.records.own = 0;
+    room.records.onVote = () -> room.records.own = room.records.leads;
+    ClusterSupervisor supervisor = room.supervisor();
+
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
+    supervisor.evaluate();
+
+    assertThat(room.records.log).contains("publish beta");
+    assertThat(room.eventTypes()).doesNotContain("incident.blocked");
+  }
+
+  @Test
   void resumedFailoverRequiresTheSameVotes() throws InterruptedException {
     room.seen.observersRequired(2);
 

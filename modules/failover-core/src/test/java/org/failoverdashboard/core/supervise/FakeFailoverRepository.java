@@ -63,6 +63,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   @Nullable FailoverClaim claimed;
   public FailoverProgress progress = FailoverProgress.NONE;
   public long leads = 1;
+  public Runnable onVote = () -> {};
   public long own = 1;
   public Runnable afterRecord = () -> {};
   public Runnable afterReading = () -> {};
@@ -292,6 +293,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
     List<InstanceVote> votes = new ArrayList<>(otherVotes);
     votes.add(new InstanceVote("here", diagnosis.kind()));
     log.add("vote " + diagnosis.kind());
+    onVote.run();
     return votes;
   }
 

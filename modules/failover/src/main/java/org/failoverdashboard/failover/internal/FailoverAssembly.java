@@ -112,7 +112,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 public final class FailoverAssembly {
   /** The periodic tasks. Each first runs at startup. */
   public enum FailoverTask {
-    LEAD(Duration.ofMillis(1_500)),
+    LEAD(LeaderLease.RENEWAL_INTERVAL),
     RECORDS(Duration.ofSeconds(1)),
     RECONSIDER(Duration.ofMillis(250)),
     /** Each cluster has its turn every five seconds. */

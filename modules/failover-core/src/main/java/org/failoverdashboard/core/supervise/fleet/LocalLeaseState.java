@@ -11,10 +11,15 @@ import org.jspecify.annotations.Nullable;
  * authoritative.
  */
 public abstract class LocalLeaseState implements Leadership {
-  /** What each renewal asks for. */
-  public static final Duration TTL = Duration.ofSeconds(6);
+  /**
+   * The lease duration, and thus the longest time without a leader after the leader's region fails.
+   */
+  public static final Duration TTL = Duration.ofSeconds(4);
 
-  private static final Duration MARGIN = Duration.ofSeconds(2);
+  /** How often the leader renews the lease and the other instances try to acquire it. */
+  public static final Duration RENEWAL_INTERVAL = Duration.ofMillis(500);
+
+  private static final Duration MARGIN = Duration.ofSeconds(1);
 
   private record Held(long token, long untilNanos) {}
 

@@ -12,12 +12,12 @@ class LocalLeaseStateTest {
   private final LocalLeaseState belief = new LocalLeaseState(room) {};
 
   @Test
-  void expiresTwoSecondsEarlyMeasuredFromTheRequest() {
+  void expiresOneSecondEarlyMeasuredFromTheRequest() {
     long asked = room.nanos;
     room.advance(Duration.ofSeconds(1));
     belief.renewed(asked, 7);
 
-    room.advance(LocalLeaseState.TTL.minusSeconds(3).minusNanos(1));
+    room.advance(LocalLeaseState.TTL.minusSeconds(2).minusNanos(1));
     assertThat(belief.leading()).isTrue();
     assertThat(belief.token()).isEqualTo(7);
 

@@ -84,6 +84,15 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(second.token()).isGreaterThan(token);
   }
 
+  @Test
+  void respectsTheLongerLeaseOfAnEarlierRelease() throws SQLException {
+    control.execute("update lease set expires_at = clock_timestamp() + interval '6 s'");
+
+    second.renew();
+
+    assertThat(second.leading()).isFalse();
+  }
+
   /** Its holder is gone, and the database's clock was set back since. */
   @Test
   void takesOverAnImpossiblyLongLease() throws SQLException {

@@ -47,7 +47,7 @@ import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
 
 /** A simulated Failover Dashboard instance that runs the production supervision code. */
 public final class SimulatedInstance {
-  private static final Duration LEAD_EVERY = Duration.ofMillis(1_500);
+
   private static final Duration RECORDS_EVERY = Duration.ofSeconds(1);
   private static final Duration RECONSIDER_EVERY = Duration.ofMillis(250);
   private static final Duration REFRESH_EVERY = Duration.ofSeconds(5);
@@ -145,7 +145,7 @@ public final class SimulatedInstance {
     while (!refresh()) {
       process.time().sleep(Duration.ofSeconds(1));
     }
-    every("lead", LEAD_EVERY, () -> asking(lease::renew));
+    every("lead", LocalLeaseState.RENEWAL_INTERVAL, () -> asking(lease::renew));
     every("records", RECORDS_EVERY, this::readRecords);
     every("refresh", REFRESH_EVERY, this::refresh);
     every(
