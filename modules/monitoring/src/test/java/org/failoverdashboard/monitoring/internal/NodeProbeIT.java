@@ -273,6 +273,12 @@ final class NodeProbeIT {
           postgresql://repl@/?host=/nowhere&application_name=us&port=1 | us
           user='r' port='5432' application_name='db-3'            | db-3
           port=1 application_name=DC1\\ db                        | DC1 db
+          postgresql://db/?application_name=db%2Dus%20%2f1&port=1 | db-us /1
+          postgres://db/?application_name=a+%2541%22%5C%26\\n      | a+%41"\\&\\n
+          postgres://db/?application_name=a%FF%00%2               | a%FF%00%2
+          postgres://db/?application_name=a&application_name=b    | b
+          postgres://db/?fallback_application_name=a              | a copy
+          application_name='a' application_name=r&d%2D            | r&d%2D
           host=/nowhere                                           | a copy
           service=orders application_name=us                      | us
           service=orders                                          |

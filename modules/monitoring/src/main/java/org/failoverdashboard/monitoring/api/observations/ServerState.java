@@ -223,19 +223,29 @@ public record ServerState(
      * <p>The value is null if the name may come from a service file, which only the server can read
      * (PostgreSQL manual, 34.17).
      *
+     * <p>The last occurrence wins. In a URI, percent-encoded printable ASCII is decoded by way of
+     * JSON escapes. Other bytes stay encoded: PostgreSQL does not keep them in a name, and an
+     * invalid sequence would fail the probe.
+     *
      * @param written SQL for the connection string as configured
      */
     public static String nameBy(String written) {
       return """
       (select coalesce(
-                regexp_replace(coalesce(
-                  substring(upstream from '\\mapplication_name\\s*=\\s*''((?:[^''\\\\]|\\\\.)+)'''),
-                  substring(upstream from '\\mapplication_name\\s*=\\s*((?:[^''&\\s\\\\]|\\\\.)+)')),
-                  '\\\\(.)', '\\1', 'g'),
+                case when upstream ~ '^postgres(ql)?://'
+                  then regexp_replace(
+                    to_json(substring(tail from '^application_name=([^&]+)'))::text,
+                    '%%([2-7][0-9A-Fa-f])', '\\\\u00\\1', 'g')::json #>> '{}'
+                  else regexp_replace(coalesce(
+                    substring(tail from '^application_name=\\s*''((?:[^''\\\\]|\\\\.)+)'''),
+                    substring(tail from '^application_name=\\s*((?:[^''\\s\\\\]|\\\\.)+)')),
+                    '\\\\(.)', '\\1', 'g') end,
                 case when upstream ~ '\\mservice\\s*=' then null
                   when current_setting('cluster_name') <> '' then current_setting('cluster_name')
                   when upstream <> '' then 'walreceiver' end)
-       from (select %s::text) written(upstream))\
+       from (select upstream,
+                    regexp_replace(upstream, '^.*\\mapplication_name\\s*=', 'application_name=') as tail
+             from (select %s::text) written(upstream)) split)\
       """
           .formatted(written);
     }
