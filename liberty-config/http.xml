@@ -6,7 +6,9 @@
   <variable name="failover.http.port" defaultValue="9080"/>
   <variable name="failover.https.port" defaultValue="9443"/>
 
+  <!-- Liberty can leave a page request unfinished after an upgrade to HTTP/2 (h2c). HTTPS still offers HTTP/2. -->
   <httpEndpoint id="defaultHttpEndpoint"
+                protocolVersion="http/1.1"
                 host="${failover.http.host}"
                 httpPort="${failover.http.port}"
                 httpsPort="-1"

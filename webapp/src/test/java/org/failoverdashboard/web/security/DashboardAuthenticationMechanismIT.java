@@ -212,6 +212,16 @@ final class DashboardAuthenticationMechanismIT {
     assertThat(answer.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
   }
 
+  /** Java's default client asks for the upgrade on every new connection. */
+  @Test
+  void aPageRequestWithAnH2cUpgradeIsServedOverHttp11() throws Exception {
+    HttpResponse<String> page = get("/", basic("admin", dashboardServer.adminPassword()));
+
+    assertThat(page.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+    assertThat(page.statusCode()).isEqualTo(200);
+    assertThat(page.body()).contains("</html>");
+  }
+
   @Test
   void aPageOfAnotherSiteChangesNothing() throws Exception {
     HttpRequest pause =
