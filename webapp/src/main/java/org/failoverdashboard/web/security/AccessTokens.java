@@ -114,11 +114,20 @@ final class AccessTokens {
     claims.setStringListClaim(GROUPS, List.of());
     int room = MOST_BYTES - claims.toJson().getBytes(UTF_8).length;
     claims.setStringListClaim(GROUPS, groups.within(room).names());
-    return signed(claims);
+    return signed(claims, keys.signer());
   }
 
-  private String signed(JwtClaims claims) {
-    TokenSigningKey key = keys.signer();
+  /** Returns a token that passes MicroProfile JWT but names no user and no session. */
+  static String withoutSession(TokenSigningKey key, Instant now) {
+    JwtClaims claims = new JwtClaims();
+    claims.setIssuer(ISSUER);
+    claims.setAudience(AUDIENCE);
+    claims.setIssuedAt(date(now));
+    claims.setExpirationTime(date(now.plus(TokenSigningKeys.CLOCK_SKEW)));
+    return signed(claims, key);
+  }
+
+  private static String signed(JwtClaims claims, TokenSigningKey key) {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmHeaderValue(ALGORITHM);
     signature.setKeyIdHeaderValue(key.id().toString());

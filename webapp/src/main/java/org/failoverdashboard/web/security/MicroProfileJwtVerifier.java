@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 public class MicroProfileJwtVerifier {
   /**
    * Half of the request threads in {@code liberty-config/http.xml}. Liberty blocks all callers
-   * while it fetches a new key from this instance, and that request needs a free thread.
+   * while it fetches a new key from this instance, and that request needs a free thread. {@link
+   * JwtKeyPreloader} makes that rare.
    */
   static final int MAX_CONCURRENT = 16;
 
@@ -33,7 +34,7 @@ public class MicroProfileJwtVerifier {
     BUSY
   }
 
-  private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
   private final Predicate<String> check;
   private final Duration maxWait;
 
@@ -74,7 +75,7 @@ public class MicroProfileJwtVerifier {
     } catch (InvalidTokenException | InvalidConsumerException e) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "MicroProfile JWT rejected the bearer token of an active session. If the signing key is"
+          "MicroProfile JWT rejected a token with a valid signature. If the signing key is"
               + " missing, check that this instance can connect to its own HTTP port. Reason: {0}",
           e.getMessage());
       return false;

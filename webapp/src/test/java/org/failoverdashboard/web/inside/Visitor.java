@@ -9,9 +9,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP and WebSocket client for the server under test. */
@@ -37,6 +39,21 @@ record Visitor(int port) {
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(
           HttpRequest.newBuilder(uri).header(header, value).build(), BodyHandlers.ofString());
+    }
+  }
+
+  /** Sends concurrent requests with a bearer token and returns their status codes. */
+  List<Integer> burst(String bearer, int count) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/me"))
+            .header("Authorization", "Bearer " + bearer)
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      var responses =
+          Stream.generate(() -> http.sendAsync(request, BodyHandlers.discarding()))
+              .limit(count)
+              .toList();
+      return responses.stream().map(response -> response.join().statusCode()).toList();
     }
   }
 

@@ -1,0 +1,88 @@
+package org.failoverdashboard.web.security;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.Resource;
+import jakarta.ejb.ConcurrencyManagement;
+import jakarta.ejb.ConcurrencyManagementType;
+import jakarta.ejb.Singleton;
+import jakarta.ejb.Startup;
+import jakarta.ejb.Timeout;
+import jakarta.ejb.TimerConfig;
+import jakarta.ejb.TimerService;
+import jakarta.ejb.TransactionAttribute;
+import jakarta.ejb.TransactionAttributeType;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.access.api.TokenSigningKey;
+import org.failoverdashboard.access.api.TokenSigningKeys;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * Makes Liberty fetch each signing key before a client needs it. The fetch needs a request thread,
+ * and a burst of requests that wait for the key would occupy them all.
+ */
+@Singleton
+@Startup
+@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
+@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
+public class JwtKeyPreloader {
+  private static final int INTERVAL_MS = 2_000;
+
+  /** Grows by one key a day. */
+  private final Set<UUID> attempted = ConcurrentHashMap.newKeySet();
+
+  @Inject TokenSigningKeys keys;
+  @Inject MicroProfileJwtVerifier verifier;
+  @Inject Time time;
+
+  @Inject
+  @ConfigProperty(name = "jwks.host", defaultValue = "127.0.0.1")
+  String host;
+
+  @Inject
+  @ConfigProperty(name = "failover.http.port", defaultValue = "9080")
+  int port;
+
+  @Resource private TimerService timers;
+
+  @PostConstruct
+  void start() {
+    timers.createIntervalTimer(INTERVAL_MS, INTERVAL_MS, new TimerConfig("JWT keys", false));
+  }
+
+  /** Tries each key once, because Liberty logs every failure. A request can still fetch the key. */
+  @Timeout
+  public void preload() {
+    for (TokenSigningKey key : keys.accepted()) {
+      if (!attempted.contains(key.id()) && isServed(key)) {
+        verifier.verify(AccessTokens.withoutSession(key, time.now()));
+        attempted.add(key.id());
+      }
+    }
+  }
+
+  /** Liberty opens its HTTP port only after the application has started. */
+  private boolean isServed(TokenSigningKey key) {
+    try {
+      URI jwks = URI.create("http://" + host + ":" + port + JwksServlet.PATH);
+      URLConnection connection = jwks.toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(INTERVAL_MS);
+      connection.setReadTimeout(INTERVAL_MS);
+      try (InputStream body = connection.getInputStream()) {
+        return new String(body.readAllBytes(), StandardCharsets.UTF_8)
+            .contains(key.id().toString());
+      }
+    } catch (IOException | IllegalArgumentException unreachable) {
+      return false;
+    }
+  }
+}
