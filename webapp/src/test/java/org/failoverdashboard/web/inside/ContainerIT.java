@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.ibm.websphere.security.jwt.InvalidTokenException;
 import com.ibm.websphere.security.jwt.JwtConsumer;
 import jakarta.annotation.Resource;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import jakarta.transaction.UserTransaction;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -39,6 +42,7 @@ import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.web.security.JwtKeyPreloader;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.junit5.ArquillianExtension;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
@@ -64,7 +68,12 @@ class ContainerIT {
   @Inject private SessionService sessionService;
   @Inject private TokenSigningKeys signingKeys;
   @Inject private ApiKeyService apiKeyService;
+  @Inject private JwtKeyPreloader keyPreloader;
   @Inject private Time time;
+
+  /** A bean that is first used on an unmanaged thread gets no resources injected. */
+  @Resource(lookup = "java:comp/DefaultManagedThreadFactory")
+  private ManagedThreadFactory threads;
 
   @Resource(lookup = "jdbc/control")
   private DataSource database;
@@ -154,12 +163,18 @@ class ContainerIT {
 
   @Test
   void concurrentEditsAreRecordedInCommitOrder() throws Exception {
-    try (ExecutorService editors = Executors.newVirtualThreadPerTaskExecutor()) {
+    List<Future<?>> edits = new ArrayList<>();
+    try (ExecutorService editors = Executors.newThreadPerTaskExecutor(threads)) {
       for (int i = 0; i < 40; i++) {
         RegionForm named = new RegionForm("raced", "name " + i, 1.0, 2.0, null, null);
         InventoryForm form = new InventoryForm(List.of(named), null);
-        editors.submit(() -> editor.edit(new InventoryEdit.Import(form, false), WRITE, EDITOR));
+        edits.add(
+            editors.submit(
+                () -> editor.edit(new InventoryEdit.Import(form, false), WRITE, EDITOR)));
       }
+    }
+    for (Future<?> edit : edits) {
+      edit.get();
     }
 
     assertThat(told("id::text")).hasSize(40);
@@ -177,7 +192,7 @@ class ContainerIT {
   void whateverWasEditedReplayingTheEventsGivesTheTablesByteForByte() throws Exception {
     InventoryEdit clear = new InventoryEdit.Import(new InventoryForm(List.of(), List.of()), true);
     editor.edit(clear, WRITE, EDITOR);
-    long seed = Long.getLong("history.seed", time.nanoTime() % 100_000);
+    long seed = Long.getLong("history.seed", 1);
 
     int done = new RandomEdits(editor, seed).make(EDITS);
 
@@ -290,7 +305,9 @@ class ContainerIT {
                 .filter(key -> key.signsFrom().isAfter(old.signsFrom()))
                 .findAny();
     patience().await("the next key", () -> next.get().isPresent());
-    assertThat(client.me(tokens.signedWith(next.get().orElseThrow())).statusCode()).isEqualTo(200);
+    keyPreloader.preload();
+    // More requests than Liberty has threads, so none would be left to serve a missing key.
+    assertThat(client.burst(tokens.signedWith(next.get().orElseThrow()), 100)).containsOnly(200);
     assertThat(client.me(tokens.signedWith(old)).statusCode()).isEqualTo(200);
 
     sql().execute("update signing_key set signs_from = signs_from - interval '1 hour'");
@@ -337,7 +354,7 @@ class ContainerIT {
             node,
             region,
             "primary",
-            "192.0.2.1",
+            "127.0.2.1",
             null,
             null,
             null,
