@@ -175,9 +175,14 @@ final class Keycloak implements AutoCloseable {
     }
   }
 
-  /** Ends all sessions of a person, as an administrator of the provider does. */
+  /**
+   * Ends each session of a user. Keycloak's "Logout all sessions" would send a back-channel logout
+   * for only one of them (keycloak/keycloak#27359).
+   */
   void signOut(String user) throws IOException, InterruptedException {
-    admin("POST", "/users/" + id(user) + "/logout");
+    for (JsonNode session : admin("GET", "/users/" + id(user) + "/sessions")) {
+      admin("DELETE", "/sessions/" + session.path("id").asText());
+    }
   }
 
   /** As if nobody had registered it yet. */
