@@ -7,50 +7,68 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Runs the installed Chromium headless. */
+/**
+ * Opens pages in the installed Chromium, headless. All tests share one browser process, because a
+ * start takes seconds; it ends with the JVM. Playwright is not thread-safe, so use pages only on
+ * the test thread.
+ */
 public final class Chromium implements AutoCloseable {
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome");
+  private static final Playwright PLAYWRIGHT = Playwright.create();
 
-  private final Playwright playwright = Playwright.create();
-  private final Browser browser =
-      playwright
-          .chromium()
-          .launch(
-              new BrowserType.LaunchOptions()
-                  .setExecutablePath(executable())
-                  .setArgs(
-                      List.of(
-                          "--no-sandbox",
-                          "--disable-gpu",
-                          "--disable-quic",
-                          "--no-first-run",
-                          "--disable-background-networking",
-                          "--disable-component-update",
-                          "--disable-sync")));
+  private static @Nullable Browser shared;
 
-  /** Opens a page in a new browser context without cookies. */
+  private final List<BrowserContext> contexts = new ArrayList<>();
+
+  /** Opens a page in a new browser context, which has its own cookies, storage and cache. */
   public Page page(String baseUrl, BrowserProfile browserProfile) {
-    BrowserContext visitor =
-        browser.newContext(
-            new Browser.NewContextOptions()
-                .setBaseURL(baseUrl)
-                // The server's certificate is self-signed.
-                .setIgnoreHTTPSErrors(true)
-                .setViewportSize(browserProfile.width, browserProfile.height)
-                .setColorScheme(browserProfile.scheme)
-                .setTimezoneId("Europe/Berlin"));
-    visitor.setDefaultTimeout(60_000);
-    return visitor.newPage();
+    BrowserContext context =
+        browser()
+            .newContext(
+                new Browser.NewContextOptions()
+                    .setBaseURL(baseUrl)
+                    // The server's certificate is self-signed.
+                    .setIgnoreHTTPSErrors(true)
+                    .setViewportSize(browserProfile.width, browserProfile.height)
+                    .setColorScheme(browserProfile.scheme)
+                    .setTimezoneId("Europe/Berlin"));
+    contexts.add(context);
+    context.setDefaultTimeout(60_000);
+    return context.newPage();
   }
 
+  /** Closes the pages that this object opened. */
   @Override
   public void close() {
-    browser.close();
-    playwright.close();
+    contexts.forEach(BrowserContext::close);
+    contexts.clear();
+  }
+
+  private static Browser browser() {
+    if (shared == null || !shared.isConnected()) {
+      shared =
+          PLAYWRIGHT
+              .chromium()
+              .launch(
+                  new BrowserType.LaunchOptions()
+                      .setExecutablePath(executable())
+                      .setArgs(
+                          List.of(
+                              "--no-sandbox",
+                              "--disable-gpu",
+                              "--disable-quic",
+                              "--no-first-run",
+                              "--disable-background-networking",
+                              "--disable-component-update",
+                              "--disable-sync")));
+    }
+    return shared;
   }
 
   private static Path executable() {
