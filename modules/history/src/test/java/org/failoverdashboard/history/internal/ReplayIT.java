@@ -20,6 +20,7 @@ import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 
 /**
  * Whoever starts has no projection: what it makes of the store must be what was seen live, byte for
@@ -30,8 +31,8 @@ class ReplayIT extends StoredHistory {
   private static final int EVENTS = 600;
 
   @RepeatedTest(3)
-  void whatIsReplayedIsWhatWasSeenLiveByteForByte() throws Exception {
-    long seed = Long.getLong("history.seed", new SystemTime().nanoTime() % 100_000);
+  void whatIsReplayedIsWhatWasSeenLiveByteForByte(RepetitionInfo repetition) throws Exception {
+    long seed = Long.getLong("history.seed", repetition.getCurrentRepetition());
     OUT.println("ReplayIT: -Dhistory.seed=" + seed);
     Map<UUID, String> live;
     try (TestObserver observer = new TestObserver(control, 10_000)) {

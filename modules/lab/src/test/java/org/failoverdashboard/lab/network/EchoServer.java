@@ -8,30 +8,37 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.embedded.PortAllocator;
 
 /** Answers every byte with itself, until it is killed. */
 final class EchoServer implements AutoCloseable {
   private final ServerSocket listener;
+  private final Thread acceptor;
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
   EchoServer() throws IOException {
-    listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    Thread.ofVirtual().start(this::accept);
+    listener =
+        new ServerSocket(PortAllocator.shared().next(), 50, InetAddress.getLoopbackAddress());
+    acceptor = Thread.ofVirtual().start(this::accept);
   }
 
   HostPort address() {
     return new HostPort("127.0.0.1", listener.getLocalPort());
   }
 
-  /** Nobody listens any more, and every connection ends. */
+  /** Stops listening and closes every connection. */
   @Override
   public void close() {
-    clients.forEach(Sockets::close);
     try {
       listener.close();
+      // The port stays open until the pending accept returns.
+      acceptor.join();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+    clients.forEach(Sockets::close);
   }
 
   private void accept() {

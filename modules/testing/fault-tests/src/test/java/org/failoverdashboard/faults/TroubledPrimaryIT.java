@@ -105,12 +105,12 @@ class TroubledPrimaryIT {
 
   /** One process of the server is killed, so that all of it recovers; the recovery is stopped. */
   private static ProcessHandle crash(FaultLab lab, LabNode primary) {
+    // A client's backend could exit by itself before it is killed.
     long backend =
         Long.parseLong(
             FaultLab.text(
                 primary,
-                "select pid::text from pg_stat_activity where backend_type = 'client backend' and"
-                    + " pid <> pg_backend_pid() limit 1"));
+                "select pid::text from pg_stat_activity where backend_type = 'background writer'"));
     long postmaster = primary.server().pid().orElseThrow();
     ProcessHandle.of(backend).orElseThrow().destroyForcibly();
     long limit = lab.time.nanoTime() + Duration.ofSeconds(20).toNanos();

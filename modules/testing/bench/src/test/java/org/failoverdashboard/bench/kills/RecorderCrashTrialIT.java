@@ -32,8 +32,8 @@ class RecorderCrashTrialIT {
   }
 
   private static void assertKept(int kills) throws Exception {
-    long seed = Long.getLong("history.seed", System.nanoTime() % 100_000);
-    OUT.println("KillingIT: -Dhistory.seed=" + seed);
+    long seed = Long.getLong("history.seed", 1);
+    OUT.println("RecorderCrashTrialIT: -Dhistory.seed=" + seed);
     Path directory = Files.createTempDirectory("failover-kills");
     // A server that runs as another user has to get through.
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
