@@ -473,7 +473,8 @@
           <configuration>
             <!-- Real servers can be slow on a busy machine. The summary lists tests that needed a rerun. -->
             <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
-            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
+            <!-- Clients drop idle connections before Liberty does (30 s), so that no request races with the close. -->
+            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options} -Djdk.httpclient.keepalive.timeout=20</argLine>
             <forkedProcessTimeoutInSeconds>${tests.limit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
