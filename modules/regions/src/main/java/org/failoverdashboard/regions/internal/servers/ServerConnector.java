@@ -38,6 +38,8 @@ final class ServerConnector {
     properties.setProperty("options", SessionSettings.OPTIONS);
     // Skips a driver query, so that an unsupported server can still report its version.
     properties.setProperty("assumeMinServerVersion", "9.0");
+    // Pgpool-II answers its own SHOW commands only over the simple query protocol.
+    properties.setProperty("preferQueryMode", "extendedForPrepared");
     String url =
         "jdbc:postgresql://" + address + "/" + URLEncoder.encode(credentials.database(), UTF_8);
     Connection connection = driver.connect(url, properties);
