@@ -44,6 +44,14 @@ class ChangeCommandsTest extends ClientFixture {
         .contains("'dry_run':true");
   }
 
+  @ParameterizedTest
+  @CsvSource({"COMPLETED, 0, false", "ABANDONED, 1, true"})
+  void printsRollbackStepsOnlyAfterARollback(String state, int code, boolean printed) {
+    respond("/operations/1", RUNNING.replace("PROMOTE", "RELEASE").replace("RUNNING", state));
+    run(code, "switchover billing --yes -r test");
+    assertThat(out.contains("re-enabling writes")).isEqualTo(printed);
+  }
+
   @Test
   void promotesTheConfirmedNodeAndPrintsEachStepOnce() {
     typed = "new kernel\ny\n";

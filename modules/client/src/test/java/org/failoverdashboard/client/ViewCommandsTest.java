@@ -89,4 +89,13 @@ class ViewCommandsTest extends ClientFixture {
     assertThat(requests.getLast().line()).endsWith("cursor=7");
     assertThat(out).hasLineCount(2).contains("possible");
   }
+
+  @Test
+  void historyShowsALossOfUnknownSizeAsPossible() {
+    respond(
+        "/incidents",
+        "200 {'items':[{'cluster':'billing','rpo_bytes':null,'loss_excluded':false}]}");
+    run(0, "history");
+    assertThat(out).contains("possible");
+  }
 }

@@ -87,10 +87,14 @@ final class Fields {
     if (object.path("loss_excluded").asBoolean()) {
       return "none";
     }
-    if (!object.path(bytesField).isNumber()) {
+    if (!object.hasNonNull(bytesField)
+        && !object.hasNonNull("loss_excluded")
+        && !object.hasNonNull("new_primary")) {
       return "";
     }
-    return object.path(bytesField).asLong() > 0 ? size(object, bytesField) + " of WAL" : "possible";
+    return object.path(bytesField).asLong() > 0
+        ? "at least " + size(object, bytesField) + " of WAL"
+        : "possible";
   }
 
   /** Returns a further line of output, or nothing if the value is empty. */

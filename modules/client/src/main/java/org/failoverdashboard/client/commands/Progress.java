@@ -10,6 +10,7 @@ import static org.failoverdashboard.client.commands.Fields.timestamp;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -31,6 +32,10 @@ record Progress(
     ExitStatus status,
     boolean needsUser) {
 
+  /** A switchover records these in advance, so their presence does not mean that they ran. */
+  private static final Set<String> ROLLBACK_STEPS =
+      Set.of(FailoverStep.RESTORE.name(), FailoverStep.RELEASE.name());
+
   static Progress ofOperation(JsonNode operation) {
     String id = text(operation, "id");
     String state = text(operation, "state");
@@ -40,6 +45,8 @@ record Progress(
         operation
             .path("steps")
             .valueStream()
+            .filter(
+                step -> state.equals("ABANDONED") || !ROLLBACK_STEPS.contains(text(step, "step")))
             .map(step ->
                 text(step, "node")
                     + ": "
