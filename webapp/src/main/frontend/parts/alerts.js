@@ -29,7 +29,7 @@ export const one = (alert, now) =>
     { "data-key": alert.id, "data-alert": alert.key },
     h("p", null, badge(LOOK[alert.severity] ?? LOOK.WARNING), " ", about(alert), alert.summary),
     alert.remedy && h("p", { class: "remedy" }, alert.remedy),
-    h("p", { class: "quiet" }, since(alert.opened_at, now), ". ", ...heard(alert, now), ...(alert.acknowledged ? inHand(alert.acknowledged, now) : [])),
+    h("p", { class: "quiet" }, "Opened ", since(alert.opened_at, now), ". ", ...heard(alert, now), ...(alert.acknowledged ? inHand(alert.acknowledged, now) : [])),
     mayAct(alert.cluster ?? undefined) && h(
       "p",
       { class: "buttons" },

@@ -138,7 +138,7 @@ const NAMED = 5;
 /** All regions with primaries, each in a row. */
 export function losses({ items }) {
   if (items.length === 0) return [h("p", { class: "nothing", "data-key": "none" }, "No region has a primary.")];
-  return [table("What the loss of each region would mean", ["Region", "Primaries", "Automatic failovers", "Action required"], items.map(loss))];
+  return [table("What the loss of each region would mean", ["Region", "Primaries", "Automatic failovers", "Would need an operator"], items.map(loss))];
 }
 
 const loss = ({ region, losing, replaced, need_somebody: stuck }) =>
@@ -148,7 +148,7 @@ const loss = ({ region, losing, replaced, need_somebody: stuck }) =>
     h("th", { scope: "row" }, h("a", { href: regionPath(region) }, region)),
     h("td", { "data-label": "Primaries" }, String(losing)),
     h("td", { "data-label": "Automatic failovers" }, String(replaced)),
-    h("td", { "data-label": "Action required", "data-wide": true, class: "wraps" }, stuck.length === 0 ? "none" : stuck.slice(0, NAMED).join(", ") + (stuck.length > NAMED ? ` and ${stuck.length - NAMED} more` : "")),
+    h("td", { "data-label": "Would need an operator", "data-wide": true, class: "wraps" }, stuck.length === 0 ? "none" : stuck.slice(0, NAMED).join(", ") + (stuck.length > NAMED ? ` and ${stuck.length - NAMED} more` : "")),
   );
 
 const row = ({ cluster, loses_primary: primary, decision, acts_in_ms: actsIn, writes_wait: waits }) =>

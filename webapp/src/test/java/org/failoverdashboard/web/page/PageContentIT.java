@@ -202,7 +202,9 @@ final class PageContentIT extends BrowserFaultTestBase {
     dashboardBrowser.open("/readiness").awaitLive();
     Locator region = dashboardBrowser.find("#regions tr[data-region='" + primary.region() + "']");
     assertThat(region.locator("[data-label='Automatic failovers']")).not().hasText("0");
-    assertThat(region.locator("[data-label='Action required']")).not().containsText("orders");
+    assertThat(region.locator("[data-label='Would need an operator']"))
+        .not()
+        .containsText("orders");
     JsonNode fleet = system.program().client().get("/api/v1/readiness");
     assertThat(fleet.path("sentence").asText())
         .matches("[12] of 2 clusters are ready for failover; \\d needs? attention");
