@@ -15,11 +15,13 @@ import org.failoverdashboard.embedded.BinaryCache;
 
 /** Copies PostgreSQL data directories. */
 public final class DataDirectories {
-  /** What pg_basebackup leaves out, too: a running server's own, worthless to another. */
+  private static final String SLOTS = "pg_replslot";
+
+  /** Directories whose files are omitted, as in pg_basebackup. */
   private static final Set<String> ONLY_FOLDERS =
       Set.of(
           "pg_wal",
-          "pg_replslot",
+          SLOTS,
           "pg_dynshmem",
           "pg_notify",
           "pg_serial",
@@ -83,7 +85,10 @@ public final class DataDirectories {
     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
         throws IOException {
       Files.createDirectories(target(directory));
-      return FileVisitResult.CONTINUE;
+      // PostgreSQL does not start if a slot has a directory but no state file.
+      return onlyFolders.contains(SLOTS) && directory.equals(from.resolve(SLOTS))
+          ? FileVisitResult.SKIP_SUBTREE
+          : FileVisitResult.CONTINUE;
     }
 
     @Override

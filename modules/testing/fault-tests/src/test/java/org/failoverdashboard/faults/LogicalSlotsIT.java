@@ -104,10 +104,6 @@ class LogicalSlotsIT {
           });
 
       switchOver(lab, Kind.DRILL);
-      lab.execute(
-          second,
-          "alter system reset primary_slot_name",
-          "alter system reset sync_replication_slots");
       rejoinAndAwaitSwitchback(lab, first);
 
       plain.assertComplete();
