@@ -101,7 +101,7 @@ class RollingRestartIT extends DedicatedLab {
 
   @Test
   void failedCommandLeavesClusterWritableAndCanBeResumed() throws Exception {
-    command("lab stop; echo no such package; exit 7");
+    command("lab stop >/dev/null; echo no such package; exit 7");
     UUID id = service().start(CLUSTER, ALL, USER, "key").id();
     assertThat(service().start(CLUSTER, ALL, USER, "key").id()).isEqualTo(id);
 
