@@ -27,7 +27,7 @@ import org.failoverdashboard.failover.internal.FailoverAssembly.FailoverTask;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
-/** Runs the failover module's periodic tasks , and forwards inventory changes. */
+/** Runs the failover module's periodic tasks, and forwards inventory changes. */
 @Singleton
 @Startup
 @DependsOn("MonitoringTimers") // a failover that is running at shutdown needs the probes
@@ -52,7 +52,8 @@ public class FailoverTimers {
   void start() {
     unlessLocalCopy(failover::inventoryChanged);
     for (FailoverTask failoverTask : FailoverTask.values()) {
-      if (failoverTask.every().toMillis() < 1_000) {
+      // The lease stays on a timer, because busy virtual threads could delay its renewal.
+      if (failoverTask != FailoverTask.LEAD && failoverTask.every().toMillis() < 1_000) {
         Runnable task = () -> unlessLocalCopy(() -> failover.perform(failoverTask));
         loops.add(
             new PeriodicLoop("failover-" + failoverTask, failoverTask.every(), task, time)
@@ -69,8 +70,7 @@ public class FailoverTimers {
     FailoverTask task = FailoverTask.valueOf((String) timer.getInfo());
     Runnable work = () -> unlessLocalCopy(() -> failover.perform(task));
     if (task == FailoverTask.RECORDS) {
-      // A dozen short queries. Other tasks wait for nodes, and must not hold a connection
-      // meanwhile.
+      // Other tasks wait for nodes, and must not hold a connection meanwhile.
       ConnectionScope.run(work);
     } else {
       work.run();
