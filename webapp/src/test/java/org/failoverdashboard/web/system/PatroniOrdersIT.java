@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What people send for a cluster that Patroni decides about, which a stand-in answers for here. */
@@ -91,7 +90,6 @@ final class PatroniOrdersIT {
   }
 
   @Test
-  @Tag("long")
   void cloudNativePgReplacesPatroni() throws IOException, InterruptedException {
     String resource = "\"cloudnativepg\": \"local/databases/far\"";
     assertThat(importFar(resource)).contains("cannot be combined with patroni");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Forwards each kind of switchover to a simulated operator that runs real PostgreSQL servers. */
-@Tag("long")
+@Tag("slow")
 @Timeout(480)
 final class CloudNativePgIT {
   private static final Actor ANN = Actor.person("ann");
