@@ -74,10 +74,23 @@ is_new_host() {
     { [ -z "$(ls -A "$DATA" 2>&1)" ] || grep -qsx 'LABEL: rejoin.sh' "$DATA/backup_label"; }
 }
 
+# Debian keeps the configuration outside the data directory. A new host has none inside with any layout, so its
+# directory is looked up among Debian's clusters.
+is_debian_cluster() {
+  local paths
+  command -v pg_lsclusters >/dev/null || return 1
+  [ -z "$CLUSTER" ] || return 0
+  [ ! -e "$DATA/postgresql.conf" ] || return 1
+  is_new_host || return 0
+  while read -r _ _ _ _ _ paths; do
+    if [[ $paths == "$DATA "* || ${paths%% *} -ef $DATA ]]; then return 0; fi
+  done < <(pg_lsclusters -h)
+  return 1
+}
+
 find_server() {
   local named=$DATA found unit home
-  # Debian keeps the configuration outside the data directory.
-  if command -v pg_lsclusters >/dev/null && { [ -n "$CLUSTER" ] || [ ! -e "$DATA/postgresql.conf" ]; }; then
+  if is_debian_cluster; then
     found=$(pg_lsclusters -h | awk -v want="$CLUSTER" '!want || $1 "/" $2 == want { print $1, $2, $5 }')
     [ "$(grep -c . <<<"$found")" = 1 ] || die "CLUSTER in $settings must name one of: $(pg_lsclusters -h | awk '{ printf "%s/%s ", $1, $2 }')"
     read -r version name owner <<<"$found"
