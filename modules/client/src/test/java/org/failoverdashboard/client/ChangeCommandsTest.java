@@ -146,6 +146,17 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
+  void printsARunningStepOnce() {
+    respond(
+        "/clusters/billing/restart",
+        "200 {'blockers':[]}",
+        "202 {'id':'3','cluster':'billing','state':'RUNNING','detail':'Restart b.','steps':[{'state':'RUNNING','description':'Restart b'}]}");
+    respond("/clusters/billing/jobs/3", "200 {'id':'3','cluster':'billing','state':'COMPLETED'}");
+    run(0, "restart billing -y -r test");
+    assertThat(out).containsOnlyOnce("Restart b");
+  }
+
+  @Test
   void showsTheOutputOfAFailedRestartAndResumesIt() {
     String failed =
         "{'id':'3','cluster':'billing','kind':'RESTART','state':'FAILED','steps':[{'state':'FAILED','node':'b','output':'no such unit'}]}";

@@ -120,8 +120,11 @@ record Progress(
                     : ""));
       }
     }
-    if (status == ExitStatus.PENDING && !text(job, "detail").isEmpty()) {
-      events.add(text(job, "detail"));
+    String detail = text(job, "detail");
+    boolean repeatsStep =
+        steps.valueStream().anyMatch(step -> detail.equals(text(step, "description") + "."));
+    if (status == ExitStatus.PENDING && !detail.isEmpty() && !repeatsStep) {
+      events.add(detail);
     }
     return new Progress(
         ApiClient.path("clusters", cluster, "jobs", id),
