@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.failoverdashboard.embedded.BinaryCache;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
@@ -14,7 +16,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** Caches one lab of each kind for the test run and replaces labs that cannot be repaired. */
-final class SharedLabs implements ParameterResolver, AfterEachCallback {
+final class SharedLabs
+    implements ParameterResolver, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   private static final Namespace LABS = Namespace.create(SharedLabs.class);
 
   /** A lab and the directory that is its own. */
@@ -61,6 +64,29 @@ final class SharedLabs implements ParameterResolver, AfterEachCallback {
       store(context).remove(synchronous(context));
       kept.close();
       throw broken;
+    }
+  }
+
+  /**
+   * Pauses the cluster while other classes run. The proxies run in this JVM, so a stall partitions
+   * the primary, and the next test would start after a failover.
+   */
+  @Override
+  public void afterAll(ExtensionContext context) {
+    Kept kept = store(context).get(synchronous(context), Kept.class);
+    if (kept != null) {
+      kept.lab().clusterPaused(true);
+    }
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    Kept kept = store(context).get(synchronous(context), Kept.class);
+    if (kept != null) {
+      kept.lab().awaitWrite();
+      kept.lab().awaitHealthy();
+      kept.lab().clusterPaused(false);
+      kept.lab().seats().forEach(InProcessInstance::forget);
     }
   }
 
