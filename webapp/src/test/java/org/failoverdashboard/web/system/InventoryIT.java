@@ -40,7 +40,7 @@ final class InventoryIT extends UnchangedInventory {
       }
       assertThat(adminRestClient.get("/clusters/far").json().path("paused").asBoolean()).isTrue();
     } finally {
-      adminRestClient.delete("/clusters/far", "*");
+      adminRestClient.post("/inventory/import?prune=true", YAML, before);
     }
   }
 
