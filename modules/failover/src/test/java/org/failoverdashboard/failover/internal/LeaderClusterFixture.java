@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal;
 
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -47,7 +48,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
 
   @BeforeEach
   void aLeader() throws SQLException {
-    lease = new LeaderLease(database, "here", new SystemTime());
+    lease = new LeaderLease(database, "here", new SystemTime(), Duration.ofMinutes(5));
     lease.renew();
     events.clear();
     history = (_, _) -> {};

@@ -23,10 +23,16 @@ public abstract class LocalLeaseState implements Leadership {
 
   private record Held(long token, long untilNanos) {}
 
+  protected final Duration ttl;
   private final Time time;
   private volatile @Nullable Held held;
 
   protected LocalLeaseState(Time time) {
+    this(time, TTL);
+  }
+
+  protected LocalLeaseState(Time time, Duration ttl) {
+    this.ttl = ttl;
     this.time = time;
   }
 
@@ -37,7 +43,7 @@ public abstract class LocalLeaseState implements Leadership {
    * @param token 0 if another instance holds the lease
    */
   protected final void renewed(long askedNanos, long token) {
-    held = token == 0 ? null : new Held(token, askedNanos + TTL.minus(MARGIN).toNanos());
+    held = token == 0 ? null : new Held(token, askedNanos + ttl.minus(MARGIN).toNanos());
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
@@ -41,7 +42,11 @@ public final class LeaderLease extends LocalLeaseState {
    * @param holder unique to this run of this instance
    */
   public LeaderLease(DataSource database, String holder, Time time) {
-    super(time);
+    this(database, holder, time, TTL);
+  }
+
+  public LeaderLease(DataSource database, String holder, Time time, Duration ttl) {
+    super(time, ttl);
     this.database = database;
     this.holder = holder;
     this.time = time;
@@ -58,8 +63,8 @@ public final class LeaderLease extends LocalLeaseState {
         PreparedStatement statement = connection.prepareStatement(RENEW)) {
       statement.setString(1, NAME);
       statement.setString(2, holder);
-      statement.setLong(3, TTL.toMillis());
-      statement.setLong(4, TTL.toMillis());
+      statement.setLong(3, ttl.toMillis());
+      statement.setLong(4, ttl.toMillis());
       try (ResultSet row = statement.executeQuery()) {
         renewed(asked, row.next() ? row.getLong(1) : 0);
       }

@@ -21,6 +21,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
@@ -87,10 +88,11 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void respectsTheLongerLeaseOfAnEarlierRelease() throws SQLException {
     control.execute("update lease set expires_at = clock_timestamp() + interval '6 s'");
+    LeaderLease current = new LeaderLease(database, "current", new SystemTime());
 
-    second.renew();
+    current.renew();
 
-    assertThat(second.leading()).isFalse();
+    assertThat(current.leading()).isFalse();
   }
 
   /** Its holder is gone, and the database's clock was set back since. */

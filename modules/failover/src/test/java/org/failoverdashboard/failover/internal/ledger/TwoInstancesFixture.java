@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -37,8 +38,8 @@ abstract class TwoInstancesFixture extends OneCluster {
   @BeforeEach
   void noLeader() throws SQLException {
     recovered.clear();
-    first = new LeaderLease(database, "first", new SystemTime());
-    second = new LeaderLease(database, "second", new SystemTime());
+    first = new LeaderLease(database, "first", new SystemTime(), Duration.ofMinutes(5));
+    second = new LeaderLease(database, "second", new SystemTime(), Duration.ofMinutes(5));
     first.renew();
   }
 
