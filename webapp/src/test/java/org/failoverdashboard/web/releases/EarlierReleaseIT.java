@@ -127,26 +127,23 @@ final class EarlierReleaseIT {
     assertThat(difference.findValuesAsText("action")).isNotEmpty().containsOnly("unchanged");
   }
 
+  /** A setting that the release did not have must get the value that keeps its behavior. */
   @Test
-  void storedClustersKeepTheirFailoverTiming() {
+  void storedClustersKeepTheirBehavior() {
     JsonNode policy = client.get("/api/v1/clusters/legacy/policy");
 
-    assertThat(policy.required("profile").asText()).isEqualTo("fastest");
-    assertThat(policy.required("shutdown_grace_ms").asLong(-1)).isZero();
-    assertThat(policy.required("data_loss_delay_ms").asLong(-1)).isZero();
+    Map.of(
+            "profile", "fastest",
+            "shutdown_grace_ms", "0",
+            "data_loss_delay_ms", "0",
+            "preserve_logical_slots", "false")
+        .forEach((setting, earlierBehavior) ->
+            assertThat(policy.required(setting).asText())
+                .as(setting)
+                .isEqualTo(expected.path("policy").path(setting).asText(earlierBehavior)));
   }
 
-  @Test
-  void storedClustersDoNotManageLogicalSlots() {
-    assertThat(
-            client
-                .get("/api/v1/clusters/legacy/policy")
-                .required("preserve_logical_slots")
-                .asBoolean(true))
-        .isFalse();
-  }
-
-  /** Only the second fixture lists a policy, scheduled switchovers and channels. */
+  /** The first fixture lists no policy, scheduled switchovers or channels. */
   @Test
   void keepsConfiguration() {
     assertThat(client.get("/api/v1/clusters/legacy").path("paused").asBoolean()).isTrue();

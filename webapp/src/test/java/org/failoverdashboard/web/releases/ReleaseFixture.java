@@ -8,7 +8,8 @@ import java.nio.file.Path;
 /** The stored data and public names of an earlier release, which must keep working. */
 public enum ReleaseFixture {
   FIRST("87f18fa"),
-  SECOND("e3d2d028");
+  SECOND("e3d2d028"),
+  THIRD("903823a6");
 
   private final String commit;
 

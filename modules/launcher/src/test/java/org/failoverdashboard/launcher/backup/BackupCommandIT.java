@@ -325,7 +325,7 @@ class BackupCommandIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"87f18fa", "e3d2d028"})
+  @ValueSource(strings = {"87f18fa", "e3d2d028", "903823a6"})
   void restoresAndMigratesABackupOfAnEarlierRelease(String release) throws Exception {
     Path releases = Path.of(System.getProperty("failover.repository", "../.."));
     Path earlier =
@@ -340,7 +340,7 @@ class BackupCommandIT {
     assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
     assertThat(texts(restored, "select name from cluster where paused")).containsExactly("legacy");
     assertThat(texts(restored, "select type from event order by position offset " + of.events()))
-        // The later fixture has a scheduled switchover, which a restore cancels.
+        // The later fixtures have a scheduled switchover, which a restore cancels.
         .isEqualTo(
             release.equals("87f18fa")
                 ? List.of("system.restored")
