@@ -47,11 +47,15 @@ import org.jspecify.annotations.Nullable;
 final class NotificationDispatcher {
   private static final Logger LOG = System.getLogger(NotificationDispatcher.class.getName());
 
-  /** Claims a channel. The claim expires unless this instance renews it. */
+  /**
+   * Claims a channel, unless another attempt has changed its backoff since it was read. The claim
+   * expires unless this instance renews it.
+   */
   private static final String CLAIM =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
-       where id = ? and (busy_until is null or busy_until < clock_timestamp())\
+       where id = ? and (busy_until is null or busy_until < clock_timestamp())
+         and failures = ? and next_try_at is not distinct from ?\
       """;
 
   /** Renews the claim, unless the channel was edited during the delivery. */
@@ -134,10 +138,14 @@ final class NotificationDispatcher {
   /** Starts all due deliveries without waiting for them. */
   void deliver() {
     Instant now = time.now();
+    // Copied first: the row of a delivery that ends during the query would be out of date.
+    Set<UUID> busy = Set.copyOf(underWay);
     transactions
         .run(connection -> {
           List<NotificationChannel> ready =
-              rows.all(connection).stream().filter(channel -> isReady(channel, now)).toList();
+              rows.all(connection).stream()
+                  .filter(channel -> !busy.contains(channel.id()) && backoffExpired(channel, now))
+                  .toList();
           if (ready.isEmpty()) {
             return ready;
           }
@@ -200,9 +208,8 @@ final class NotificationDispatcher {
         .filter(refusal -> refusal.again().isAfter(now));
   }
 
-  private boolean isReady(NotificationChannel channel, Instant now) {
-    return !underWay.contains(channel.id())
-        && (channel.nextTryAt() == null || !channel.nextTryAt().isAfter(now));
+  private static boolean backoffExpired(NotificationChannel channel, Instant now) {
+    return channel.nextTryAt() == null || !channel.nextTryAt().isAfter(now);
   }
 
   private NotificationPlanner notices(Connection connection, Instant now) throws SQLException {
@@ -241,7 +248,10 @@ final class NotificationDispatcher {
   }
 
   private void deliverTo(NotificationChannel channel) throws InterruptedException {
-    if (transactions.run(connection -> Sql.update(connection, CLAIM, channel.id())) == 0) {
+    int claimed =
+        transactions.run(connection ->
+            Sql.update(connection, CLAIM, channel.id(), channel.failures(), channel.nextTryAt()));
+    if (claimed == 0) {
       return;
     }
     // The previous claim holder may already have delivered everything.

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertRoute;
@@ -116,6 +117,10 @@ class NotificationDispatcherIT {
   private final EventStore history = (_, events) -> told.addAll(events);
   private final List<Receiver> receivers = new ArrayList<>();
   private final Queue<Thread> sending = new ConcurrentLinkedQueue<>();
+
+  /** Runs once, after a dispatcher has read the channels and before it claims one. */
+  private final AtomicReference<Runnable> beforeClaim = new AtomicReference<>(() -> {});
+
   private ControlPostgres control;
   private StoredAlerts alerts;
   private StoredChannels channels;
@@ -161,7 +166,10 @@ class NotificationDispatcherIT {
         rows,
         post,
         NOBODY,
-        () -> worked,
+        () -> {
+          beforeClaim.getAndSet(() -> {}).run();
+          return worked;
+        },
         history,
         Actor.observer(name),
         work -> {
@@ -266,7 +274,21 @@ class NotificationDispatcherIT {
         .containsSubsequence("alert.silenced", "alert.silence_ended");
   }
 
-  /** Of what is over by then, too. */
+  @Test
+  void keepsTheBackoffOfAnAttemptThatEndedAfterTheChannelWasRead() throws Exception {
+    Receiver receiver = channelOfLongAgo();
+    receiver.answerNext(503);
+    open("orders");
+    beforeClaim.set(() -> leaderDeliversUntil(() -> known("here").failures() == 1));
+
+    observers.getLast().deliver();
+    finishSending();
+
+    assertThat(receiver.taken()).isEmpty();
+    assertThat(known("here").failures()).isEqualTo(1);
+  }
+
+  /** Includes alerts that were resolved in the meantime. */
   @Test
   void deliversMissedAlertsOnceAfterReceiverRecovers() throws SQLException {
     Receiver away = channelOfLongAgo();
