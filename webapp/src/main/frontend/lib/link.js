@@ -12,11 +12,14 @@ const SILENCE_MS = 6_000;
 const HANDSHAKE_MS = 10_000;
 /** Shorter timeout after the browser comes online or the tab becomes visible: the network may have changed. */
 const SOON_MS = 3_000;
+/** How long a submitted form may take to load the next page. */
+const SUBMIT_MS = 60_000;
 
 export class Link {
   #socket = null;
   #attempt = 0;
   #openedAt = 0;
+  #submittedAt = -Infinity;
   #lastWord = performance.now();
   /** Keeps messages in order while they are decompressed. */
   #hearing = Promise.resolve();
@@ -36,6 +39,9 @@ export class Link {
     this.#heard = heard;
     setInterval(() => this.#check(), 1_000);
     addEventListener("online", () => this.#back());
+    addEventListener("submit", (event) => {
+      if (!event.defaultPrevented) this.#submittedAt = performance.now();
+    });
     document.addEventListener("visibilitychange", () => document.hidden || this.#back());
     this.#open();
   }
@@ -86,7 +92,9 @@ export class Link {
     const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.#attempt++);
     // Jitter: not every browser returns in the same moment after a restart.
     setTimeout(() => this.#retry(), pause * (0.5 + Math.random() / 2));
-    if (this.#attempt > 1) leaveIfSignedOut();
+    // Signing out or changing the password closes the socket. A redirect would discard that form's response.
+    const submitting = performance.now() - this.#submittedAt < SUBMIT_MS;
+    if (this.#attempt > 1 && !submitting) leaveIfSignedOut();
   }
 
   #retry() {

@@ -39,7 +39,7 @@ const KINDS = {
 const AGAIN_MS = 2_500;
 
 /** Timeout before an unanswered preview request is repeated. */
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 
 export class Order {
   #kind;
@@ -130,7 +130,7 @@ export class Order {
 
   /** Polling waits for each response. Otherwise every request on a slow network would be superseded. */
   #isAnswered() {
-    return this.#answeredLast === this.#asked || performance.now() - this.#askedAt > PATIENCE_MS;
+    return this.#answeredLast === this.#asked || performance.now() - this.#askedAt > TIMEOUT_MS;
   }
 
   /** Responses to superseded requests are ignored. */

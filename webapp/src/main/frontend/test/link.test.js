@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { beforeEach } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { deflateRawSync } from "node:zlib";
 
 /** As much of a browser as a link needs; its time goes on only when told. */
@@ -82,4 +83,21 @@ test("what was deflated is the same text again", async () => {
 test("what is cut off is refused, not half read", async () => {
   const bytes = deflateRawSync("x".repeat(1_000) + "y".repeat(1_000));
   await assert.rejects(unpacked(buffer(bytes.subarray(0, bytes.length - 4))));
+});
+
+test("an ended session redirects to the sign-in page, but not while a form is loading the next page", async (t) => {
+  t.mock.method(globalThis, "fetch", async () => new Response(null, { status: 401 }));
+  location.replace = t.mock.fn();
+  const redirectsAfterTwoDisconnects = async (defaultPrevented) => {
+    new Link(() => null, () => {});
+    browser.heard.submit({ defaultPrevented });
+    for (let attempt = 0; attempt < 2; attempt++) {
+      browser.sockets.at(-1).onclose();
+      pass(1);
+    }
+    await setImmediate();
+    return location.replace.mock.callCount();
+  };
+  assert.equal(await redirectsAfterTwoDisconnects(false), 0);
+  assert.equal(await redirectsAfterTwoDisconnects(true), 1);
 });

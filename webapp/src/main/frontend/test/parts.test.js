@@ -3,7 +3,7 @@ import test from "node:test";
 import { drawn } from "./drawn.js";
 import { toMaintain } from "../lib/nodes.js";
 import { alerts } from "../parts/alerts.js";
-import { acts, choices } from "../parts/banners.js";
+import { acts, banners, choices } from "../parts/banners.js";
 import { troubles } from "../parts/node-table.js";
 import { alertsOf, heardOfAlerts, openAlerts } from "../parts/open-alerts.js";
 import { readiness } from "../parts/readiness.js";
@@ -33,6 +33,16 @@ test("the maintenance dialog preselects a node in maintenance", () => {
 
 const cluster = (kind, more = {}) => ({ name: "orders", primary: "eu", paused: false, diagnosis: { kind }, nodes: [node("eu", "DOWN"), node("us", "STREAMING")], ...more });
 const links = (described) => drawn(described).with("href").map(({ attributes, text }) => [text, attributes.href]);
+
+test("banners show the phases of at most two ended incidents", () => {
+  const ended = (id) => ({
+    id, cluster: "orders", kind: "FAILOVER", state: "RESOLVED", old_primary: "eu", new_primary: "us",
+    started_at: "2026-12-20T11:59:30Z", ended_at: "2026-12-20T11:59:31Z", phases: [{ phase: "WRITABLE", elapsed_ms: 150 }],
+  });
+  const phases = (...ids) => drawn(banners({ clusters: [], incidents: ids.map(ended) }, NOW, true)).with("data-phase").map(({ attributes }) => attributes["data-phase"]);
+  assert.deepEqual(phases("1", "2"), ["WRITABLE", "WRITABLE"]);
+  assert.deepEqual(phases("1", "2", "3"), []);
+});
 
 test("offers failover when a failure stays unconfirmed", () => {
   const incident = { cluster: "orders", kind: "FAILOVER", state: "RUNNING", ended_at: null, started_at: "2026-12-20T11:59:30Z", phases: [{ phase: "SUSPECTED" }] };
