@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.failoverdashboard.web.access.WebSocketAuthorizer;
@@ -34,6 +35,7 @@ public class LiveEndpoint extends Endpoint {
 
   @Inject private LiveEventQueue hub;
   @Inject private WebSocketAuthorizer sessions;
+
   private @Nullable BrowserChannel channel;
 
   @Override
@@ -44,7 +46,7 @@ public class LiveEndpoint extends Endpoint {
         .ifPresent(visibleClusters ->
             channel =
                 hub.join(
-                    new SessionWire(session),
+                    new SessionWire(session, hub.sender()),
                     visibleClusters,
                     seen(session.getRequestParameterMap())));
   }
@@ -88,17 +90,18 @@ public class LiveEndpoint extends Endpoint {
   }
 
   /**
-   * A WebSocket session as a way to a browser. Each frame is written by a virtual thread, which
-   * waits where the browser does not read: the container's own way of sending without waiting wakes
-   * two threads of the operating system for each frame, and that took more than the sending.
+   * Writes to one browser with the blocking API. The container's asynchronous API wakes two
+   * platform threads for each frame, which costs more than the write.
    */
   private static final class SessionWire implements Wire {
 
     private final Session session;
     private final RemoteEndpoint.Basic remote;
     private final boolean unpacks;
+    private final Executor sender;
 
-    SessionWire(Session session) {
+    SessionWire(Session session, Executor sender) {
+      this.sender = sender;
       this.session = session;
       this.remote = session.getBasicRemote();
       this.unpacks = session.getNegotiatedSubprotocol().equals(WebSocketFrame.PACKED_PROTOCOL);
@@ -106,7 +109,7 @@ public class LiveEndpoint extends Endpoint {
 
     @Override
     public void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done) {
-      Thread.ofVirtual().name("push").start(() -> done.accept(write(next)));
+      sender.execute(() -> done.accept(write(next)));
     }
 
     /**

@@ -8,6 +8,7 @@ import jakarta.inject.Inject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -60,6 +61,12 @@ public class LiveEventQueue {
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
   @Inject private PushMetrics metrics;
+  @Inject private SendExecutor sender;
+
+  /** Returns the executor that all sessions share for their writes. */
+  Executor sender() {
+    return sender;
+  }
 
   /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
   void changed(@Observes @Priority(0) ClusterViewChanged changed) {

@@ -98,7 +98,7 @@ final class BrowserSocket implements FrameParser.Sink {
   /** It may replace all that waited; after the first one that is for the slow only. */
   private void snapshot(ReceivedPush pushed) {
     seq = pushed.seq();
-    missingParts = pushed.body().path("parts").asInt();
+    missingParts = pushed.parts();
     joined |= missingParts == 0;
   }
 

@@ -14,15 +14,25 @@ import java.util.Set;
  * One pushed message.
  *
  * @param atMicros when what it tells was committed in the instance, in µs since 1970
- * @param body all of it
+ * @param parts for a snapshot, the number of messages that complete it
+ * @param json the whole message. Cached JSON trees would make garbage collection pause the load
+ *     generator, which would count as latency
  */
-public record ReceivedPush(String type, long seq, long atMicros, JsonNode body) {
+public record ReceivedPush(String type, long seq, long atMicros, int parts, String json) {
   private static final Set<String> UNNUMBERED = Set.of("pulse", "numbers", "resumed", "part");
   private static final JsonMapper JSON = new JsonMapper();
 
   /** Whether it has a number of its own: what is sent without one is said again anyway. */
   boolean numbered() {
     return !UNNUMBERED.contains(type);
+  }
+
+  public JsonNode body() {
+    try {
+      return JSON.readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The messages of one frame, in their order. */
@@ -46,7 +56,8 @@ public record ReceivedPush(String type, long seq, long atMicros, JsonNode body) 
         message.path("type").asText(),
         message.path("seq").asLong(),
         micros(message.path("at").asText()),
-        message);
+        message.path("parts").asInt(),
+        message.toString());
   }
 
   static long micros(String instant) {
