@@ -19,7 +19,7 @@ import org.failoverdashboard.embedded.Signal;
 public final class StalledDisk implements AutoCloseable {
   private static final int ATTEMPTS = 20;
   private static final Duration UNTIL_IN_THE_DELAY = Duration.ofMillis(30);
-  private static final int PATIENCE_MS = 700;
+  private static final int TIMEOUT_MS = 700;
   private static final String COMMIT = "SELECT pg_logical_emit_message(true, 'lab', 'wedge')";
 
   private final Connection session;
@@ -82,7 +82,7 @@ public final class StalledDisk implements AutoCloseable {
     try (Connection connection = server.connect("postgres");
         Statement statement = connection.createStatement()) {
       statement.execute("SET synchronous_commit = local");
-      connection.setNetworkTimeout(Runnable::run, PATIENCE_MS);
+      connection.setNetworkTimeout(Runnable::run, TIMEOUT_MS);
       statement.execute(COMMIT);
       return true;
     } catch (SQLException hangs) {

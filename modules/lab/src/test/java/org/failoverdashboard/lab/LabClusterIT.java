@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LabClusterIT {
   private static final Duration OFTEN = Duration.ofMillis(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Time time = new SystemTime();
 
@@ -30,7 +30,7 @@ class LabClusterIT {
   @Test
   void losesNoAcknowledgedRowWhenThePrimaryDiesAndRejoinsIt() throws SQLException {
     try (LabCluster cluster = LabCluster.start(orders(), time);
-        LabWriter writer = LabWriter.start(cluster, OFTEN, PATIENCE, time)) {
+        LabWriter writer = LabWriter.start(cluster, OFTEN, TIMEOUT, time)) {
       LabNode old = cluster.primary().orElseThrow();
       awaitCommits(cluster, writer, 20);
       old.server().killHost();
@@ -64,7 +64,7 @@ class LabClusterIT {
   void aCommitWaitsForTheNearestOtherRegion() {
     try (LabCluster cluster = LabCluster.start(orders(), time)) {
       RegionLatency.apply(cluster, "eu-central-1");
-      try (LabWriter writer = LabWriter.start(cluster, Duration.ZERO, PATIENCE, time)) {
+      try (LabWriter writer = LabWriter.start(cluster, Duration.ZERO, TIMEOUT, time)) {
         awaitCommits(cluster, writer, 10);
         List<AcknowledgedCommit> commits = writer.acknowledged();
         Duration roundTrip = RegionLatency.oneWay("eu-central-1", "us-east-1").multipliedBy(2);

@@ -115,7 +115,7 @@ public class ReadinessResource {
     Cluster cluster =
         inventory
             .cluster(name)
-            .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
+            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
     if (now) {
       readying.now(cluster.id());
     }

@@ -56,6 +56,6 @@ public class TakeOverResource {
         .cluster(name)
         .map(cluster -> takeoverService.takeOver(cluster, caller.actor(), ReasonForm.given(form)))
         .map(pause -> new TakenOver(name, time.now().plus(pause)))
-        .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
+        .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
   }
 }

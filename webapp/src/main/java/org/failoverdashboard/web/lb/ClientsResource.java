@@ -48,7 +48,7 @@ public class ClientsResource {
     Cluster cluster =
         inventory
             .cluster(name)
-            .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
+            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
     return new ClusterClients(
         paths.poolers(cluster.id()),
         paths.names(cluster.id()),

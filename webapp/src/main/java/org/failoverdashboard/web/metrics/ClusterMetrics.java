@@ -47,7 +47,7 @@ class ClusterMetrics {
   @Inject private ReadinessService readying;
   @Inject private PredictionService predictions;
   @Inject private Inventory inventory;
-  @Inject private MonitoringService watches;
+  @Inject private MonitoringService monitors;
   @Inject private RegionMoveService moving;
   @Inject private Time time;
 
@@ -179,7 +179,7 @@ class ClusterMetrics {
         "failover_cluster_commit_seconds",
         "Commit latency of the last write probe on the primary",
         cluster,
-        it -> seconds(watches.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
+        it -> seconds(monitors.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
         name);
   }
 

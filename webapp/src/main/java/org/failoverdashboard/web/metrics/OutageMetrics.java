@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
@@ -46,10 +47,15 @@ class OutageMetrics {
 
   private record Case(Incident.Kind kind, Outcome outcome) {}
 
+  private record Series(String cluster, Incident.Kind kind, Outcome outcome) {}
+
   @Inject private MetricRegistry registry;
   @Inject private Time time;
   private volatile Instant started = Instant.MAX;
   private final Map<Case, Timer> outages = new ConcurrentHashMap<>();
+
+  /** Cached, because each registry lookup scans all series of the metric. */
+  private final Map<Series, Counter> counters = new ConcurrentHashMap<>();
 
   private final Set<Counted> counted =
       Collections.newSetFromMap(
@@ -110,16 +116,20 @@ class OutageMetrics {
   private void count(Incident incident, Outcome outcome) {
     Objects.requireNonNull(outages.get(new Case(incident.kind(), outcome)))
         .update(lasted(incident));
-    registry
-        .counter(
-            Metadata.builder()
-                .withName("failover_incidents_total")
-                .withDescription("Incidents by cluster, kind and outcome")
-                .build(),
-            new Tag("cluster", incident.cluster()),
-            new Tag("kind", word(incident.kind())),
-            new Tag("outcome", word(outcome)))
+    counters
+        .computeIfAbsent(new Series(incident.cluster(), incident.kind(), outcome), this::counter)
         .inc();
+  }
+
+  private Counter counter(Series series) {
+    return registry.counter(
+        Metadata.builder()
+            .withName("failover_incidents_total")
+            .withDescription("Incidents by cluster, kind and outcome")
+            .build(),
+        new Tag("cluster", series.cluster()),
+        new Tag("kind", word(series.kind())),
+        new Tag("outcome", word(series.outcome())));
   }
 
   private static Duration lasted(Incident incident) {

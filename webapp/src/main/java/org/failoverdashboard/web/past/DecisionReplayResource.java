@@ -68,7 +68,7 @@ public class DecisionReplayResource {
     Cluster cluster =
         inventory
             .cluster(name)
-            .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
+            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
     PolicyForm policy = form.policy();
     if (policy == null || policy.equals(PolicyForm.EMPTY)) {
       throw new InvalidInputException("policy", "is empty; name at least one value to change");

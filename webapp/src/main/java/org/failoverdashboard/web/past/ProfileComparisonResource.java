@@ -37,7 +37,7 @@ public class ProfileComparisonResource {
   @APIResponse(responseCode = "200", description = "The counts for each profile")
   public ProfileComparison compareProfiles(@PathParam("name") String name) {
     if (inventory.cluster(name).isEmpty()) {
-      throw new NotFoundException("No cluster is called " + name + ".");
+      throw new NotFoundException("There is no cluster called " + name + ".");
     }
     return replayService.compareProfiles(name, time.now().minus(PERIOD));
   }

@@ -9,13 +9,13 @@ import java.nio.charset.StandardCharsets;
 
 /** Sends the running program bytes that no decent client would. */
 final class RawConnection implements AutoCloseable {
-  private static final int PATIENCE_MS = 10_000;
+  private static final int TIMEOUT_MS = 10_000;
 
   private final Socket socket;
 
   RawConnection(URI program) throws IOException {
     socket = new Socket(program.getHost(), program.getPort());
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
   }
 
   /** Lines are ended as HTTP wants it; an empty one ends the headers. */

@@ -62,7 +62,7 @@ class ContainerIT {
   @Inject private Inventory inventory;
   @Inject private InventoryEditor editor;
   @Inject private LiveClusterViews live;
-  @Inject private MonitoringService watches;
+  @Inject private MonitoringService monitors;
   @Inject private ControlDatabase control;
   @Inject private IdentityResolver identityResolver;
   @Inject private SessionService sessionService;
@@ -111,8 +111,8 @@ class ContainerIT {
 
   @Test
   void beansOfEveryModuleAreInjected() {
-    assertThat(watches.instanceName()).isEqualTo("inside");
-    assertThat(watches.all()).isEmpty();
+    assertThat(monitors.instanceName()).isEqualTo("inside");
+    assertThat(monitors.all()).isEmpty();
     assertThat(live.clusters()).isEmpty();
     assertThat(inventory.clusters()).isEmpty();
   }
@@ -202,7 +202,7 @@ class ContainerIT {
     editor.edit(clear, WRITE, EDITOR);
     assertThat(StandaloneHistory.verifyInventory(unshared).told()).isEqualTo("{}");
     patience()
-        .await("nothing to watch", () -> watches.all().isEmpty() && live.clusters().isEmpty());
+        .await("nothing to watch", () -> monitors.all().isEmpty() && live.clusters().isEmpty());
   }
 
   @Test

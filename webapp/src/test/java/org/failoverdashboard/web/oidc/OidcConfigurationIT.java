@@ -165,14 +165,15 @@ final class OidcConfigurationIT {
 
     assertThat(asked(token)).isEqualTo(401);
     page.waitForCondition(closed::isDone);
-    page.navigate("/clusters");
-    page.waitForURL("**/login.xhtml**");
+    page.waitForURL("**/login.xhtml?ended=over**");
     remembered("access.session.ended", "otto~company");
   }
 
   @Test
   void anExpiredSessionIsOverAndTheProviderLetsInAgain() throws Exception {
     signIn("vera", "/account");
+    // An open page would redirect by itself and interrupt the navigation below.
+    page.navigate("about:blank");
     company.expire("vera~company");
     page.context().clearCookies(new BrowserContext.ClearCookiesOptions().setName("failover_token"));
 
@@ -279,6 +280,7 @@ final class OidcConfigurationIT {
   void aUserRemovedFromAllGroupsLosesAccessAtTheNextSignIn() throws Exception {
     signIn("vera", "/account");
     String token = cookie("failover_token");
+    page.navigate("about:blank");
     company.keycloak().leaveGroup("vera", "viewers");
     company.keycloak().leaveGroup("vera", "orders-team");
     assertThat(asked(token)).isEqualTo(200);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class ConsoleIT {
   private static final String PASSWORD = "of the console";
-  private static final double PATIENCE_MS = Duration.ofMinutes(4).toMillis();
+  private static final double TIMEOUT_MS = Duration.ofMinutes(4).toMillis();
   private static final String REQUESTS = "failover.limits.requests-per-second";
 
   private static final int TOO_MANY = 429;
@@ -54,7 +54,7 @@ final class ConsoleIT {
         Chromium chromium = new Chromium()) {
       dashboardServer.awaitReady();
       Page page = chromium.page("https://127.0.0.1:" + port, BrowserProfile.LIGHT);
-      page.setDefaultTimeout(PATIENCE_MS);
+      page.setDefaultTimeout(TIMEOUT_MS);
       Frame editor = editor(page);
 
       change(editor, "failover.log.level", "INFO");

@@ -114,7 +114,7 @@ final class HistoricalViewIT {
 
     int compared = 0;
     for (Instant at : pushed.keySet()) {
-      // A place of the slider at which this was the newest state.
+      // The replay starts before this test did. Compare only positions whose state was pushed.
       Instant place =
           from.plusMillis(
               Math.ceilDiv(Duration.between(from, at).toMillis() + TOLERANCE_MS, 100) * 100);
@@ -139,6 +139,8 @@ final class HistoricalViewIT {
   private void assertShown(JsonNode live) {
     assertThat(reader().find("#player .said"))
         .hasAttribute("data-diagnosis", live.path("diagnosis").path("kind").asText());
+    assertThat(reader().find("#player input[type=range]").getAttribute("aria-valuetext"))
+        .endsWith(", " + reader().find("#player .said .badge").textContent());
     for (JsonNode node : live.path("nodes")) {
       assertThat(reader().find("#player [data-box='" + node.path("name").asText() + "'] .badge"))
           .hasText(
@@ -152,8 +154,7 @@ final class HistoricalViewIT {
     reader().page().keyboard().press("Home");
     reader().page().keyboard().press("ArrowRight");
     assertThat(slider).hasValue("100");
-    assertThat(slider)
-        .hasAttribute("aria-valuetext", Pattern.compile(".*, (Healthy|not recorded)"));
+
     reader().find("#player [value='60']").check();
     Locator play = reader().find("#player [data-do=play]");
     play.focus();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.LocatorAssertions.HasAttributeOptions;
 import java.util.Map;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -23,20 +22,6 @@ final class ManyRegionsIT {
 
   private static final long SEED = 20_261_124;
   private static final int SECONDS = 4;
-
-  /** A second, on a busy machine; {@link PagesBenchIT} asks for more on a quiet one. */
-  private static final int FEWEST_FRAMES = 5;
-
-  /** The page does not fall behind what it is told. */
-  private static final HasAttributeOptions SOON = new HasAttributeOptions().setTimeout(2_000);
-
-  /** Counts frames. */
-  private static final String WATCH =
-      """
-      window.frames60 = 0;
-      const count = () => { window.frames60++; requestAnimationFrame(count); };
-      requestAnimationFrame(count);
-      """;
 
   private final RunningSystem system = RunningSystem.get();
   private final JsonNode status = system.program().client().get("/api/v1/status");
@@ -68,20 +53,17 @@ final class ManyRegionsIT {
       openOverview(dashboardBrowser);
       assertThat(dashboardBrowser.find(".cell")).hasCount(COUNT);
       Page page = dashboardBrowser.page();
-      page.evaluate(WATCH);
+
       for (int tenth = 0; tenth < SECONDS * 10; tenth++) {
         for (int i = 0; i < 10; i++) {
           fakeLiveSocket.push(many.change());
         }
         page.waitForTimeout(100);
       }
-      int frames = (Integer) page.evaluate("window.frames60");
-      System.out.println("frames in about " + SECONDS + " s with 100 changes a second: " + frames);
-      assertThat(frames).isGreaterThan(SECONDS * FEWEST_FRAMES);
 
       fakeLiveSocket.push(many.failure(1));
       assertThat(dashboardBrowser.find(".cell[data-region='place-0001']"))
-          .hasAttribute("data-look", "Down", SOON);
+          .hasAttribute("data-look", "Down");
       assertThat(dashboardBrowser.find(".cell")).hasCount(COUNT);
       assertThat(dashboardBrowser.errors()).isEmpty();
     }

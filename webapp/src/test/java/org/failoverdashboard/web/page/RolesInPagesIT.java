@@ -115,8 +115,9 @@ final class RolesInPagesIT extends BrowserTestBase {
 
       dashboardBrowser.field("key").selectOption("wall");
       dashboardBrowser.press("revoke");
-      screen.open("/?kiosk");
       screen.page().waitForURL("**/login.xhtml**");
+      screen.open("/?kiosk");
+      assertThat(screen.find("input[type=password]")).isVisible();
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }

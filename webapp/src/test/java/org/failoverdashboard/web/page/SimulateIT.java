@@ -26,7 +26,7 @@ final class SimulateIT {
   /** The most that is real in a lab. */
   private static final int LAG_MS = 3_000;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
 
@@ -114,7 +114,7 @@ final class SimulateIT {
     Locator row = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
     dashboardBrowser.signIn("/simulate");
     try (LabWriter writer =
-        LabWriter.start(system.catalog(), Duration.ofMillis(20), PATIENCE, system.time())) {
+        LabWriter.start(system.catalog(), Duration.ofMillis(20), TIMEOUT, system.time())) {
       for (String fault : List.of("outage", "silence", "flapping", "partition")) {
         dashboardBrowser.open("/simulate").awaitLive();
         simulate(fault, target(kind, standby), "60", "to see a " + fault);

@@ -78,7 +78,7 @@ class DurableResponseFilterTest {
     }
 
     @Override
-    public boolean awaitDurable(long lostBefore, Duration patience) {
+    public boolean awaitDurable(long lostBefore, Duration timeout) {
       assertThat(lostBefore).isEqualTo(3);
       asked++;
       return safe;

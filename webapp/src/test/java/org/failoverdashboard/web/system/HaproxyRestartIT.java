@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class HaproxyRestartIT {
   private static final List<String> SERVERS = List.of("billing-1", "billing-2", "billing-3");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @FunctionalInterface
   private interface Answer {
@@ -113,7 +113,7 @@ final class HaproxyRestartIT {
   private void awaitOnly(String server) throws InterruptedException {
     long begun = time.nanoTime();
     while (!reached().equals(Set.of(server))) {
-      assertThat(time.nanoTime() - begun).as("in time").isLessThan(PATIENCE.toNanos());
+      assertThat(time.nanoTime() - begun).as("in time").isLessThan(TIMEOUT.toNanos());
       time.sleep(Duration.ofMillis(100));
     }
   }
@@ -134,7 +134,7 @@ final class HaproxyRestartIT {
     start(configuration);
     long begun = time.nanoTime();
     while (reached().isEmpty()) {
-      assertThat(time.nanoTime() - begun).as("in time").isLessThan(PATIENCE.toNanos());
+      assertThat(time.nanoTime() - begun).as("in time").isLessThan(TIMEOUT.toNanos());
       time.sleep(Duration.ofMillis(20));
     }
   }

@@ -112,9 +112,9 @@ final class PausesIT extends UnchangedInventory {
 
   @Test
   void theStormBrakeIsOffAndCannotBeTakenOff() throws IOException, InterruptedException {
-    JsonNode brake = adminRestClient.get("/storm-brake").json();
-    assertThat(brake.path("on").asBoolean()).isFalse();
-    assertThat(brake.path("leads").asBoolean()).isTrue();
+    JsonNode breaker = adminRestClient.get("/storm-brake").json();
+    assertThat(breaker.path("on").asBoolean()).isFalse();
+    assertThat(breaker.path("leads").asBoolean()).isTrue();
 
     AdminRestClient.Answer refused = adminRestClient.post("/storm-brake/release", JSON, WHY);
 

@@ -34,7 +34,7 @@ public record AlertRouter(List<AlertRoute> routes) {
 
   public boolean routesTo(Alert alert, String channel, Instant now) {
     return escalationDelay(alert, channel)
-        .filter(patience -> !alert.openedAt().plus(patience).isAfter(now))
+        .filter(timeout -> !alert.openedAt().plus(timeout).isAfter(now))
         .isPresent();
   }
 

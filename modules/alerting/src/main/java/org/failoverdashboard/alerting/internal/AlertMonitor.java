@@ -57,7 +57,7 @@ public class AlertMonitor {
   private static final int RECENT = 500;
 
   private LiveClusterViews live;
-  private MonitoringService watches;
+  private MonitoringService monitors;
   private ReadinessService readiness;
   private IncidentService incidentService;
   private ChartService chartService;
@@ -86,7 +86,7 @@ public class AlertMonitor {
   @Inject
   AlertMonitor(
       LiveClusterViews live,
-      MonitoringService watches,
+      MonitoringService monitors,
       ReadinessService readying,
       IncidentService incidentService,
       ChartService chartService,
@@ -101,7 +101,7 @@ public class AlertMonitor {
       ChannelService channelService,
       Time time) {
     this.live = live;
-    this.watches = watches;
+    this.monitors = monitors;
     this.readiness = readying;
     this.incidentService = incidentService;
     this.chartService = chartService;
@@ -181,7 +181,7 @@ public class AlertMonitor {
                         ? List.of()
                         : byCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : usual.get(view.primary()),
-                    watches.commitTime(view.id(), time.nanoTime()).orElse(null)))
+                    monitors.commitTime(view.id(), time.nanoTime()).orElse(null)))
             .toList(),
         all,
         circuitBreaker.state().storm(),
@@ -195,7 +195,7 @@ public class AlertMonitor {
 
   /** A requested restart in place is no failure. The job releases a primary that stays down. */
   private boolean isRestartingPrimary(ClusterId cluster) {
-    return watches
+    return monitors
         .cluster(cluster)
         .flatMap(it -> it.observations().primary())
         .filter(it -> MaintenanceJob.holds(it.node()))

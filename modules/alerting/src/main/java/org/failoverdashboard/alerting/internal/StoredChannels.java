@@ -335,7 +335,7 @@ final class StoredChannels implements ChannelService {
       return names.stream()
           .flatMap(name ->
               alertRouter.escalationDelay(alert, name).stream()
-                  .map(patience -> new AlertRecipient(name, Math.toIntExact(patience.toMinutes()))))
+                  .map(timeout -> new AlertRecipient(name, Math.toIntExact(timeout.toMinutes()))))
           .sorted(
               Comparator.comparing(AlertRecipient::afterMinutes)
                   .thenComparing(AlertRecipient::channel))

@@ -129,7 +129,7 @@ class MailSenderTest {
     assertThat(heard).contains("RCPT TO:<ann@example.com>", "DATA", ".");
   }
 
-  /** Whoever gave up too early would send it again and again; here that one has less patience. */
+  /** A sender that times out too early would repeat the message. */
   @Test
   void usesSeparateTimeoutForMessageData() throws IOException {
     MailSender hasty =

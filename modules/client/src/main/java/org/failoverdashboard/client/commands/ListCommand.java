@@ -43,7 +43,7 @@ final class ListCommand extends ViewCommand {
         .forEach(item -> verdicts.put(text(item, "cluster"), item.get("verdict")));
     for (String name : names) {
       if (!verdicts.containsKey(name)) {
-        throw new ClientException(ExitStatus.FAILED, "No cluster is called " + name + ".");
+        throw new ClientException(ExitStatus.FAILED, "There is no cluster called " + name + ".");
       }
     }
     ObjectNode view = JsonTrees.object();

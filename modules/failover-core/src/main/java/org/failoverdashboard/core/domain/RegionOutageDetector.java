@@ -102,6 +102,9 @@ public record RegionOutageDetector(
   }
 
   private static ClusterObserved without(ClusterObserved seen, Predicate<Node> lost, long at) {
+    if (seen.observations().cluster().nodes().stream().noneMatch(lost)) {
+      return seen;
+    }
     ClusterObservations left =
         new ClusterObservations(
             seen.observations().cluster(),

@@ -364,9 +364,8 @@ public final class Failover {
           : new FailoverResult.Suspended(late.reason());
     } catch (NodeOperationException failed) {
       following.cancel();
-      // A managed list differs on each node. The former primary's list therefore does not tell
-      // which
-      // standbys hold the commits that the promoted node may have acknowledged.
+      // A managed list differs on each node. The former primary's list therefore does not show
+      // which standbys hold the commits that the promoted node may have acknowledged.
       boolean sameQuorum = !ManagedStandbyNames.isManaged(topology().waited().standbyNames());
       return sameQuorum && advisor.isProvenDead(chosen)
           ? next(chosen)

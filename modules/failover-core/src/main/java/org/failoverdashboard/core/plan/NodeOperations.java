@@ -31,7 +31,7 @@ public interface NodeOperations {
   Upstream upstream(Node standby) throws NodeOperationException;
 
   /** Empties its {@code primary_conninfo}, waits until its receiver is gone, reads its position. */
-  StandbyPosition detach(Node standby, Duration patience)
+  StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /**
@@ -46,7 +46,7 @@ public interface NodeOperations {
   /**
    * Reads a detached standby again, once nothing would delay its promotion or the timeout expires.
    */
-  StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience)
+  StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /**
@@ -55,7 +55,7 @@ public interface NodeOperations {
    *
    * @throws PromotionTimeoutException on timeout; the promotion remains pending
    */
-  Promoted promote(Node standby, Duration patience)
+  Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /** How far a write was acknowledged. */
@@ -72,7 +72,7 @@ public interface NodeOperations {
    * @param standbys whether to wait for the synchronous standbys; if false, {@code ACKNOWLEDGED}
    *     means that none is configured
    */
-  WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+  WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /**
@@ -81,7 +81,7 @@ public interface NodeOperations {
    * @param upstream its previous {@code primary_conninfo}, in which host and port are replaced
    * @param after the timeline that the new primary has left
    */
-  void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+  void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /**
@@ -134,7 +134,7 @@ public interface NodeOperations {
    * @param term the switchover's term, which {@link #release} must match
    * @return a WAL position that covers every acknowledged commit
    */
-  Lsn quiesce(Node primary, long term, Duration patience)
+  Lsn quiesce(Node primary, long term, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /**
@@ -148,7 +148,7 @@ public interface NodeOperations {
    * Waits until the standby has received WAL up to the position or the timeout expires, and returns
    * its position.
    */
-  Lsn catchUp(Node standby, Lsn position, Duration patience)
+  Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /** Reverts {@link #quiesce}, unless the primary has since been quiesced in another term. */

@@ -45,7 +45,7 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
 
   @Override
   public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
-    return supervisorContext.watches().cluster(cluster).stream()
+    return supervisorContext.monitors().cluster(cluster).stream()
         .flatMap(seen ->
             FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(seen)).stream())
         .filter(veto -> !preFailoverTopology.isOverridden(veto.guard()))
@@ -55,7 +55,7 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   @Override
   public boolean isResponding(NodeId node) {
     return supervisorContext
-        .watches()
+        .monitors()
         .cluster(cluster)
         .flatMap(seen -> seen.observations().node(node))
         .flatMap(NodeObservations::current)
@@ -90,19 +90,19 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   }
 
   private Node probe(Node node) throws InterruptedException {
-    supervisorContext.watches().probeNow(cluster, List.of(node), PROBE_TIMEOUT);
+    supervisorContext.monitors().probeNow(cluster, List.of(node), PROBE_TIMEOUT);
     return node;
   }
 
   @Override
   public void onStreaming(Node standby, Node promoted) {
     supervisorContext
-        .watches()
+        .monitors()
         .recordStreaming(cluster, standby.id(), promoted.replicationAddress());
   }
 
   private Verdict verdict(Node promoted) throws InterruptedException {
-    ClusterObserved now = supervisorContext.watches().cluster(cluster).orElse(null);
+    ClusterObserved now = supervisorContext.monitors().cluster(cluster).orElse(null);
     if (now == null) {
       return Verdict.OPEN;
     }
@@ -112,11 +112,11 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
             .map(NodeObservations::node)
             .filter(node -> !node.equals(promoted))
             .toList();
-    supervisorContext.watches().probeNow(cluster, witnesses, PROBE_TIMEOUT);
+    supervisorContext.monitors().probeNow(cluster, witnesses, PROBE_TIMEOUT);
     ClusterObserved seen =
         PromotedNodeDiagnoser.diagnose(
-            supervisorContext.watches(),
-            supervisorContext.watches().cluster(cluster).orElse(now),
+            supervisorContext.monitors(),
+            supervisorContext.monitors().cluster(cluster).orElse(now),
             promoted.id());
     return switch (seen.diagnosis().kind()) {
       case HEALTHY,

@@ -237,7 +237,7 @@ public final class ClusterSupervisor {
   public NextEvaluation evaluate() throws InterruptedException {
     // Reset before reading the observations, so that any later observation wakes the loop.
     healthy = null;
-    ClusterObserved seen = supervisorContext.watches().cluster(cluster).orElse(null);
+    ClusterObserved seen = supervisorContext.monitors().cluster(cluster).orElse(null);
     if (seen == null) {
       return NextEvaluation.WHEN_WOKEN;
     }
@@ -245,7 +245,7 @@ public final class ClusterSupervisor {
     snapshotFactory.voteOnPromotion(seen);
     PendingOperation naming = operationRunner.pendingAdoption().orElse(null);
     supervisorContext
-        .watches()
+        .monitors()
         .setExternallyManaged(cluster, preflightChecks.cached(cluster).watchedOnly());
     boolean wait = state.retry().tooSoon() && naming == null;
     FailoverClaim begun = wait ? null : failoverResumer.take().orElse(null);
@@ -385,12 +385,12 @@ public final class ClusterSupervisor {
 
   /** Warms up the failover and switchover code without side effects. */
   public void warmUp() throws InterruptedException {
-    ClusterObserved seen = supervisorContext.watches().cluster(cluster).orElse(null);
+    ClusterObserved seen = supervisorContext.monitors().cluster(cluster).orElse(null);
     if (seen == null) {
       return;
     }
     DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
-    FailoverWarmUp.runDetection(snapshot, supervisorContext.watches(), supervisorContext.time());
+    FailoverWarmUp.runDetection(snapshot, supervisorContext.monitors(), supervisorContext.time());
     Optional<PreFailoverTopology> electorate = DecisionFacts.electorate(snapshot);
     if (electorate.isPresent()) {
       FailoverWarmUp.run(electorate.get(), supervisorContext.together(), supervisorContext.time());

@@ -186,7 +186,7 @@ final class FailoverResumer {
     learnt = claim.id();
     for (Node standby : claim.electorate().standbys()) {
       HostPort from = old.node().replicationAddress();
-      supervisorContext.watches().recordStreaming(seen.cluster().id(), standby.id(), from);
+      supervisorContext.monitors().recordStreaming(seen.cluster().id(), standby.id(), from);
     }
   }
 
@@ -291,7 +291,7 @@ final class FailoverResumer {
     if (old != null && old.current().filter(FencingStandbyNames::isFenced).isPresent()) {
       // The previous attempt may have unfenced it.
       supervisorContext
-          .watches()
+          .monitors()
           .probeNow(before.observations().cluster().id(), List.of(old.node()), PROBE_TIMEOUT);
       seen = state.observed().orElse(before);
     }
@@ -299,7 +299,7 @@ final class FailoverResumer {
       // The latest probes may predate detaching the standbys.
       long now = supervisorContext.time().nanoTime();
       Cluster cluster = before.observations().cluster();
-      supervisorContext.watches().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
+      supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
       seen = state.observed().orElse(before);
       Optional<SupervisedCluster.FailoverAction> without =
           endWithoutPromotion(claim, progress, heardSince(now, seen));
@@ -532,7 +532,7 @@ final class FailoverResumer {
                 node.id().equals(progress.promoting())
                     || node.id().equals(claim.electorate().oldPrimary()))
             .toList();
-    supervisorContext.watches().probeNow(cluster.id(), both, PROBE_TIMEOUT);
+    supervisorContext.monitors().probeNow(cluster.id(), both, PROBE_TIMEOUT);
     List<NodeObservations> fresh =
         state.observed().stream()
             .flatMap(seen -> seen.observations().nodes().stream())

@@ -52,7 +52,7 @@ final class FailoverWarmUp {
   private FailoverWarmUp() {}
 
   /** Runs everything before the claim: diagnosis, rules, queue and incident. */
-  static void runDetection(DecisionSnapshot snapshot, MonitoringService watches, Time time) {
+  static void runDetection(DecisionSnapshot snapshot, MonitoringService monitors, Time time) {
     ClusterObservations lost = snapshot.observations();
     for (NodeObservations node : snapshot.observations().nodes()) {
       ProbeResult result =
@@ -64,7 +64,7 @@ final class FailoverWarmUp {
           lost.after(
               new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
     }
-    Diagnosis diagnosis = watches.diagnosisOf(lost);
+    Diagnosis diagnosis = monitors.diagnosisOf(lost);
     new DecisionSnapshot(
             lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
         .decide();
@@ -135,28 +135,27 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public StandbyPosition detach(Node standby, Duration patience) {
+    public StandbyPosition detach(Node standby, Duration timeout) {
       return new StandbyPosition(standby, electorate.position(), electorate.timeline(), false);
     }
 
     @Override
-    public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
+    public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout) {
       return cut;
     }
 
     @Override
-    public Promoted promote(Node standby, Duration patience) {
+    public Promoted promote(Node standby, Duration timeout) {
       return new Promoted(electorate.timeline() + 1, electorate.position());
     }
 
     @Override
-    public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience) {
+    public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout) {
       return WriteDurability.ACKNOWLEDGED;
     }
 
     @Override
-    public void repoint(
-        Node standby, String upstream, Node primary, int after, Duration patience) {}
+    public void repoint(Node standby, String upstream, Node primary, int after, Duration timeout) {}
 
     @Override
     public int fence(Node node) {
@@ -172,7 +171,7 @@ final class FailoverWarmUp {
     public void unfence(Node node) {}
 
     @Override
-    public Lsn quiesce(Node primary, long term, Duration patience) {
+    public Lsn quiesce(Node primary, long term, Duration timeout) {
       return electorate.position();
     }
 
@@ -182,7 +181,7 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public Lsn catchUp(Node standby, Lsn position, Duration patience) {
+    public Lsn catchUp(Node standby, Lsn position, Duration timeout) {
       return position;
     }
 

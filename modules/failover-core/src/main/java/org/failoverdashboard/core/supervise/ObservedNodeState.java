@@ -12,11 +12,11 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Provides the observed node state that server operations need. */
 public final class ObservedNodeState {
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final ClusterId cluster;
 
-  public ObservedNodeState(MonitoringService watches, ClusterId cluster) {
-    this.watches = watches;
+  public ObservedNodeState(MonitoringService monitors, ClusterId cluster) {
+    this.monitors = monitors;
     this.cluster = cluster;
   }
 
@@ -35,7 +35,7 @@ public final class ObservedNodeState {
 
   /** Returns the minimum WAL position of a standby, from its own and its primary's reports. */
   public Lsn minimumPosition(Node node) {
-    return watches
+    return monitors
         .cluster(cluster)
         .map(ClusterObserved::observations)
         .flatMap(seen ->
@@ -44,7 +44,7 @@ public final class ObservedNodeState {
   }
 
   private <T> T seen(Node node, Function<NodeObservations, T> what, T otherwise) {
-    return watches
+    return monitors
         .cluster(cluster)
         .flatMap(observed -> observed.observations().node(node.id()))
         .map(what)

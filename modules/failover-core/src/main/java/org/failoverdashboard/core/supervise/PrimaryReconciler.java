@@ -143,7 +143,7 @@ public final class PrimaryReconciler {
 
   /** Returns whether no node accepts writes, so that unfencing creates no second writer. */
   private boolean writesNowhere(Cluster cluster) {
-    return supervisorContext.watches().cluster(cluster.id()).stream()
+    return supervisorContext.monitors().cluster(cluster.id()).stream()
         .map(seen -> seen.observations().nodes())
         .anyMatch(nodes -> nodes.stream().noneMatch(NodeObservations::acceptsWrites));
   }
@@ -186,7 +186,7 @@ public final class PrimaryReconciler {
     ClusterObservations seen = snapshot.observations();
     NodeObservations primary = seen.primary().orElseThrow();
     supervisorContext
-        .watches()
+        .monitors()
         .probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
     OptionalLong term = termOfQuiescing(seen.cluster().id());
     if (term.isEmpty() || !adopt(snapshot, decision, token)) {
@@ -200,7 +200,7 @@ public final class PrimaryReconciler {
       retry.backOff();
     }
     supervisorContext
-        .watches()
+        .monitors()
         .probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
   }
 
@@ -238,7 +238,7 @@ public final class PrimaryReconciler {
         supervisorContext.errors().failed("restore writes on the primary", error);
         // The next decision retries.
       }
-      supervisorContext.watches().probeNow(seen.cluster().id(), List.of(primary), PROBE_TIMEOUT);
+      supervisorContext.monitors().probeNow(seen.cluster().id(), List.of(primary), PROBE_TIMEOUT);
     }
     quiescedPeriod = now.until(supervisorContext.time().nanoTime());
   }
@@ -277,8 +277,8 @@ public final class PrimaryReconciler {
 
   private boolean everyStandbyStreams(Cluster cluster) throws InterruptedException {
     long now = supervisorContext.time().nanoTime();
-    supervisorContext.watches().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
-    return supervisorContext.watches().cluster(cluster.id()).stream()
+    supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
+    return supervisorContext.monitors().cluster(cluster.id()).stream()
         .map(seen -> seen.observations().others())
         .anyMatch(standbys ->
             standbys.stream().allMatch(it -> it.respondedSince(now) && it.streamedSince(now)));
@@ -348,7 +348,7 @@ public final class PrimaryReconciler {
       if (seen == null || supervisorContext.time().nanoTime() - begun >= RELOAD_TIMEOUT.toNanos()) {
         throw new NodeOperationException(false, primary.name() + " did not apply its new settings");
       }
-      supervisorContext.watches().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
+      supervisorContext.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
       supervisorContext.time().sleep(POLL_INTERVAL);
     }
   }
@@ -378,7 +378,7 @@ public final class PrimaryReconciler {
   /** Returns the published primary's current state. */
   private Optional<ServerState> published(ClusterId cluster) {
     return supervisorContext
-        .watches()
+        .monitors()
         .cluster(cluster)
         .flatMap(seen -> seen.observations().primary())
         .flatMap(NodeObservations::current);
@@ -428,7 +428,7 @@ public final class PrimaryReconciler {
       supervisorContext.errors().failed("record a fencing step", error);
       retry.backOff();
     }
-    supervisorContext.watches().probeNow(cluster.id(), List.of(stray), PROBE_TIMEOUT);
+    supervisorContext.monitors().probeNow(cluster.id(), List.of(stray), PROBE_TIMEOUT);
   }
 
   /** Records the intent, and throws if it is already too old to act on. */
@@ -436,7 +436,7 @@ public final class PrimaryReconciler {
     long before = supervisorContext.time().nanoTime();
     supervisorContext.records().intendFence(cluster, stray, token);
     if (supervisorContext.time().nanoTime() - before
-        >= supervisorContext.patience().intent().toNanos()) {
+        >= supervisorContext.timeouts().intent().toNanos()) {
       throw new FailoverLogException(
           UNAVAILABLE, "the control database responded too slowly to act safely");
     }

@@ -23,9 +23,9 @@ public final class PromotedNodeDiagnoser {
 
   /** Returns the observations and diagnosis with this node as the primary. */
   public static ClusterObserved diagnose(
-      MonitoringService watches, ClusterObserved now, NodeId node) {
+      MonitoringService monitors, ClusterObserved now, NodeId node) {
     ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
-    Diagnosis diagnosis = watches.diagnosisOf(then);
+    Diagnosis diagnosis = monitors.diagnosisOf(then);
     boolean dead = diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAll(then);
     return new ClusterObserved(then, dead ? dead(diagnosis) : diagnosis);
   }

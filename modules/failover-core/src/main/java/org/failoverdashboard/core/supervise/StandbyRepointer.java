@@ -346,7 +346,7 @@ final class StandbyRepointer {
     long before = supervisorContext.time().nanoTime();
     String upstream = supervisorContext.records().intendFollow(cluster, node, token);
     if (supervisorContext.time().nanoTime() - before
-        >= supervisorContext.patience().intent().toNanos()) {
+        >= supervisorContext.timeouts().intent().toNanos()) {
       throw new FailoverLogException(
           UNAVAILABLE, "the control database responded too slowly to act safely");
     }

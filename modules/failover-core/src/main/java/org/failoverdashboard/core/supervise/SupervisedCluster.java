@@ -329,7 +329,7 @@ public final class SupervisedCluster {
   }
 
   public Optional<ClusterObserved> observed() {
-    return supervisorContext.watches().cluster(cluster);
+    return supervisorContext.monitors().cluster(cluster);
   }
 
   /** Records that a requested operation was refused. */

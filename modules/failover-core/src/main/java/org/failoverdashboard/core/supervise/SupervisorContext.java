@@ -21,14 +21,14 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** The dependencies through which a cluster's supervisor performs all I/O. */
 public record SupervisorContext(
-    MonitoringService watches,
+    MonitoringService monitors,
     FailoverRepository records,
     Leadership leadership,
     NodeOperations servers,
     ParallelExecutor together,
     EventEmitter emitter,
     Time time,
-    StepTimeouts patience,
+    StepTimeouts timeouts,
     ManagerClient managers,
     Poolers poolers,
     HookRunner hooks,
@@ -51,23 +51,23 @@ public record SupervisorContext(
 
   /** Creates a context without Patroni or error reporting, for tests and the simulation. */
   public SupervisorContext(
-      MonitoringService watches,
+      MonitoringService monitors,
       FailoverRepository records,
       Leadership leadership,
       NodeOperations servers,
       ParallelExecutor together,
       EventEmitter emitter,
       Time time,
-      StepTimeouts patience) {
+      StepTimeouts timeouts) {
     this(
-        watches,
+        monitors,
         records,
         leadership,
         servers,
         together,
         emitter,
         time,
-        patience,
+        timeouts,
         ManagerClient.NONE,
         Poolers.NONE,
         HookRunner.NONE,
@@ -76,7 +76,7 @@ public record SupervisorContext(
   }
 
   Failover failover(FailoverClaim claim, FailoverListener report, FailoverAdvisor failoverAdvisor) {
-    return new Failover(claim, servers, records, together, report, failoverAdvisor, time, patience);
+    return new Failover(claim, servers, records, together, report, failoverAdvisor, time, timeouts);
   }
 
   Switchover switchover(
@@ -89,6 +89,6 @@ public record SupervisorContext(
   }
 
   public Actor observer() {
-    return Actor.observer(watches.instanceName());
+    return Actor.observer(monitors.instanceName());
   }
 }

@@ -179,7 +179,7 @@ final class SynchronousStandbyManager {
                       .servers()
                       .setManagedStandbys(
                           node, state, target, () -> record(context, cluster, null, token));
-                  context.watches().probeNow(cluster.id(), List.of(node), PROBE_TIMEOUT);
+                  context.monitors().probeNow(cluster.id(), List.of(node), PROBE_TIMEOUT);
                 }));
   }
 
@@ -206,7 +206,7 @@ final class SynchronousStandbyManager {
                   "instead_of",
                   before));
     }
-    context.watches().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
+    context.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
     if (position.isEmpty() && !target.isBlank()) {
       throw new NodeOperationException(
           false, primary.name() + " has not applied its synchronous_standby_names yet");

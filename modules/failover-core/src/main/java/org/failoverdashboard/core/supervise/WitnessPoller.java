@@ -74,7 +74,7 @@ final class WitnessPoller {
             .filter(node -> node.current().isPresent())
             .map(NodeObservations::node)
             .toList();
-    supervisorContext.watches().probeNow(seen.cluster().id(), witnesses, PROBE_TIMEOUT);
+    supervisorContext.monitors().probeNow(seen.cluster().id(), witnesses, PROBE_TIMEOUT);
     slowRounds = fast ? 0 : slowRounds + 1;
     Backoff backoff = new Backoff(BEFORE_LIMIT, seen.cluster().policy().probeInterval());
     now = time.nanoTime();

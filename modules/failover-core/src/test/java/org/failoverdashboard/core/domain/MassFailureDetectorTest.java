@@ -31,112 +31,113 @@ class MassFailureDetectorTest {
   private static final String WHERE =
       "in eu, and there is no node elsewhere to confirm a region outage";
 
-  private final MassFailureDetector brake =
+  private final MassFailureDetector massFailures =
       new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
 
   @ParameterizedTest(name = "{0} of {1}: {2}")
   @CsvSource({"2, 2, false", "3, 3, true", "3, 9, true", "3, 10, false", "4, 12, true"})
   void tripsWhenThirdOfFleetFailsAtOnce(int failing, int watched, boolean storm) {
-    assertThat(brake.update(fleet(clusters(failing), watched), at(0)).isPresent()).isEqualTo(storm);
-    assertThat(brake.isTripped()).isEqualTo(storm);
+    assertThat(massFailures.update(fleet(clusters(failing), watched), at(0)).isPresent())
+        .isEqualTo(storm);
+    assertThat(massFailures.isTripped()).isEqualTo(storm);
   }
 
   @Test
   void reportsFailureCountAndDuration() {
-    brake.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), at(0));
 
-    assertThat(brake.update(fleet(clusters(4), 9), at(2)))
+    assertThat(massFailures.update(fleet(clusters(4), 9), at(2)))
         .contains(new MassFailure(4, 9, Duration.ofSeconds(2), WHERE));
   }
 
   @Test
   void recentlyFailedOverClusterStillCounts() {
-    brake.update(fleet(clusters(0, 1), 9), at(0));
-    brake.update(fleet(clusters(1, 2), 9), at(1));
+    massFailures.update(fleet(clusters(0, 1), 9), at(0));
+    massFailures.update(fleet(clusters(1, 2), 9), at(1));
 
-    assertThat(brake.update(fleet(clusters(2, 3), 9), at(10))).isPresent();
+    assertThat(massFailures.update(fleet(clusters(2, 3), 9), at(10))).isPresent();
   }
 
   @Test
   void failuresOutsideWindowDoNotCount() {
-    brake.update(fleet(clusters(0, 1), 9), at(0));
-    brake.update(fleet(clusters(1, 2), 9), at(1));
+    massFailures.update(fleet(clusters(0, 1), 9), at(0));
+    massFailures.update(fleet(clusters(1, 2), 9), at(1));
 
-    assertThat(brake.update(fleet(clusters(3, 4), 9), at(12))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(3, 4), 9), at(12))).isEmpty();
   }
 
   @Test
   void staysTrippedWhileAnyClusterFails() {
-    brake.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), at(0));
     for (int second = 1; second < 60; second++) {
-      assertThat(brake.update(fleet(clusters(1), 9), at(second))).isPresent();
+      assertThat(massFailures.update(fleet(clusters(1), 9), at(second))).isPresent();
     }
   }
 
   @Test
   void resetsAfterAllClustersStayHealthy() {
-    brake.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), at(0));
 
-    assertThat(brake.update(fleet(List.of(), 9), at(10))).isPresent();
-    assertThat(brake.update(fleet(List.of(), 9), at(11))).isEmpty();
-    assertThat(brake.isTripped()).isFalse();
+    assertThat(massFailures.update(fleet(List.of(), 9), at(10))).isPresent();
+    assertThat(massFailures.update(fleet(List.of(), 9), at(11))).isEmpty();
+    assertThat(massFailures.isTripped()).isFalse();
   }
 
   @Test
   void resetsAfterLongGapBetweenUpdates() {
-    brake.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), at(0));
 
-    assertThat(brake.update(fleet(clusters(1), 9), at(60))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(1), 9), at(60))).isEmpty();
   }
 
   @Test
   void releaseExcludesCurrentFailures() {
-    brake.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), at(0));
 
-    brake.release();
+    massFailures.release();
 
-    assertThat(brake.isTripped()).isFalse();
-    assertThat(brake.update(fleet(clusters(3), 9), at(1))).isEmpty();
-    assertThat(brake.update(fleet(clusters(3), 9), at(100))).isEmpty();
+    assertThat(massFailures.isTripped()).isFalse();
+    assertThat(massFailures.update(fleet(clusters(3), 9), at(1))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(3), 9), at(100))).isEmpty();
   }
 
   @Test
   void newMassFailureTripsAgainAfterRelease() {
-    brake.update(fleet(clusters(3), 9), at(0));
-    brake.release();
-    brake.update(fleet(clusters(0, 3), 9), at(1));
-    brake.update(fleet(clusters(3, 6), 9), at(2));
+    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.release();
+    massFailures.update(fleet(clusters(0, 3), 9), at(1));
+    massFailures.update(fleet(clusters(3, 6), 9), at(2));
 
-    assertThat(brake.isTripped()).isTrue();
+    assertThat(massFailures.isTripped()).isTrue();
   }
 
   @Test
   void clusterCountsAgainAfterRecovery() {
-    brake.update(fleet(clusters(3), 9), at(0));
-    brake.release();
-    brake.update(fleet(List.of(), 9), at(1));
+    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.release();
+    massFailures.update(fleet(List.of(), 9), at(1));
 
-    assertThat(brake.update(fleet(clusters(3), 9), at(2))).isPresent();
+    assertThat(massFailures.update(fleet(clusters(3), 9), at(2))).isPresent();
   }
 
   @Test
   void releaseHasNoEffectUnlessTripped() {
-    brake.update(fleet(clusters(2), 9), at(0));
+    massFailures.update(fleet(clusters(2), 9), at(0));
 
-    assertThat(brake.release()).isFalse();
+    assertThat(massFailures.release()).isFalse();
 
-    assertThat(brake.update(fleet(clusters(3), 9), at(1))).isPresent();
-    assertThat(brake.release()).isTrue();
+    assertThat(massFailures.update(fleet(clusters(3), 9), at(1))).isPresent();
+    assertThat(massFailures.release()).isTrue();
   }
 
   @Test
   void reportsStateAsOfLastUpdate() {
-    brake.update(fleet(clusters(2), 9), at(0));
-    assertThat(brake.massFailure(at(1))).isEmpty();
+    massFailures.update(fleet(clusters(2), 9), at(0));
+    assertThat(massFailures.massFailure(at(1))).isEmpty();
 
-    brake.update(fleet(clusters(4), 9), at(2));
+    massFailures.update(fleet(clusters(4), 9), at(2));
 
-    assertThat(brake.massFailure(at(5)))
+    assertThat(massFailures.massFailure(at(5)))
         .contains(new MassFailure(4, 9, Duration.ofSeconds(3), WHERE));
   }
 
@@ -149,89 +150,93 @@ class MassFailureDetectorTest {
     "0, 3, 10, false"
   })
   void predictionDoesNotTripBreaker(int failing, int supposed, int watched, boolean storm) {
-    brake.update(fleet(clusters(failing), watched), at(0));
+    massFailures.update(fleet(clusters(failing), watched), at(0));
 
-    assertThat(brake.predict(fleet(clusters(supposed), watched), at(1)).isPresent())
+    assertThat(massFailures.predict(fleet(clusters(supposed), watched), at(1)).isPresent())
         .isEqualTo(storm);
-    assertThat(brake.isTripped()).isFalse();
-    assertThat(brake.update(fleet(clusters(failing), watched), at(2))).isEmpty();
+    assertThat(massFailures.isTripped()).isFalse();
+    assertThat(massFailures.update(fleet(clusters(failing), watched), at(2))).isEmpty();
   }
 
   @Test
   void predictionIncludesRecentFailures() {
-    brake.update(fleet(clusters(0, 2), 9), at(0));
+    massFailures.update(fleet(clusters(0, 2), 9), at(0));
 
-    assertThat(brake.predict(fleet(clusters(2, 3), 9), at(9)))
+    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), at(9)))
         .contains(new MassFailure(3, 9, Duration.ZERO, WHERE));
-    assertThat(brake.predict(fleet(clusters(2, 3), 9), at(11))).isEmpty();
+    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), at(11))).isEmpty();
   }
 
   @Test
   void trippedBreakerIsPredictedToStayTripped() {
-    brake.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), at(0));
 
-    assertThat(brake.predict(fleet(clusters(3, 4), 9), at(2)))
+    assertThat(massFailures.predict(fleet(clusters(3, 4), 9), at(2)))
         .contains(new MassFailure(4, 9, Duration.ofSeconds(2), WHERE));
   }
 
   @Test
   void predictionExcludesReleasedFailures() {
-    brake.update(fleet(clusters(3), 9), at(0));
-    brake.release();
+    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.release();
 
-    assertThat(brake.predict(fleet(clusters(3), 9), at(1))).isEmpty();
+    assertThat(massFailures.predict(fleet(clusters(3), 9), at(1))).isEmpty();
   }
 
   @Test
   void longStandingFailureDoesNotCount() {
-    brake.update(fleet(clusters(1), 9), at(0));
+    massFailures.update(fleet(clusters(1), 9), at(0));
     for (int second = 1; second <= 70; second++) {
-      brake.update(fleet(clusters(1), 9), at(second));
+      massFailures.update(fleet(clusters(1), 9), at(second));
     }
 
-    assertThat(brake.update(fleet(clusters(3), 9), at(71))).isEmpty();
-    assertThat(brake.update(fleet(clusters(4), 9), at(72)).orElseThrow().failing()).isEqualTo(3);
+    assertThat(massFailures.update(fleet(clusters(3), 9), at(71))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(4), 9), at(72)).orElseThrow().failing())
+        .isEqualTo(3);
   }
 
   /** Some clusters of the first region may be impossible to fail over. */
   @Test
   void laterSecondRegionOutageDoesNotTrip() {
     for (int second = 0; second < 20; second++) {
-      assertThat(brake.update(threeRegions().lost("eu").view(), later(second))).isEmpty();
+      assertThat(massFailures.update(threeRegions().lost("eu").view(), later(second))).isEmpty();
     }
 
-    assertThat(brake.update(threeRegions().longGone("eu").lost("us").view(), later(20))).isEmpty();
+    assertThat(massFailures.update(threeRegions().longGone("eu").lost("us").view(), later(20)))
+        .isEmpty();
   }
 
   /** The single cluster cannot be failed over, so it keeps failing. */
   @Test
   void regionOutageAfterEarlierSingleFailureDoesNotTrip() {
     for (int second = 0; second < 20; second++) {
-      assertThat(brake.update(oneElsewhere().failing(4).view(), later(second))).isEmpty();
+      assertThat(massFailures.update(oneElsewhere().failing(4).view(), later(second))).isEmpty();
     }
 
-    assertThat(brake.update(oneElsewhere().failing(4).lost("eu").view(), later(20))).isEmpty();
+    assertThat(massFailures.update(oneElsewhere().failing(4).lost("eu").view(), later(20)))
+        .isEmpty();
   }
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"10, true", "11, false"})
   void conflictingEvidenceTripsOnlyEarlyInRegionOutage(int seconds, boolean storm) {
-    brake.update(threeRegions().lost("eu").view(), later(0));
-    brake.update(threeRegions().lost("eu").view(), later(5));
+    massFailures.update(threeRegions().lost("eu").view(), later(0));
+    massFailures.update(threeRegions().lost("eu").view(), later(5));
 
     RegionOutageDetector doubtful = threeRegions().lost("eu").unasked("ap").view();
 
-    assertThat(brake.update(doubtful, later(seconds)).isPresent()).isEqualTo(storm);
+    assertThat(massFailures.update(doubtful, later(seconds)).isPresent()).isEqualTo(storm);
   }
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"11, true", "60, true", "61, false"})
   void unexplainedFailureCountsForOneMinute(int seconds, boolean storm) {
     for (int second = 0; second < seconds; second++) {
-      brake.update(fleet(clusters(1), 9), at(second));
+      massFailures.update(fleet(clusters(1), 9), at(second));
     }
 
-    assertThat(brake.update(fleet(clusters(3), 9), at(seconds)).isPresent()).isEqualTo(storm);
+    assertThat(massFailures.update(fleet(clusters(3), 9), at(seconds)).isPresent())
+        .isEqualTo(storm);
   }
 
   private static TestFleet oneElsewhere() {
@@ -242,13 +247,13 @@ class MassFailureDetectorTest {
   @Test
   void pausedAndMaintainedClustersAreExcluded() {
     TestFleet fleet = TestFleet.scattered(10).failing(0, 1, 2);
-    assertThat(brake.update(fleet.view(), TestCluster.NOW)).isEmpty();
+    assertThat(massFailures.update(fleet.view(), TestCluster.NOW)).isEmpty();
 
     MassFailure massFailure =
-        brake.update(fleet.paused(9).view(), TestCluster.NOW + 1).orElseThrow();
+        massFailures.update(fleet.paused(9).view(), TestCluster.NOW + 1).orElseThrow();
     assertThat(massFailure.watched()).isEqualTo(9);
 
-    assertThat(brake.update(fleet.maintenance(0, 1, 2).view(), later(11))).isEmpty();
+    assertThat(massFailures.update(fleet.maintenance(0, 1, 2).view(), later(11))).isEmpty();
   }
 
   private static TestFleet threeRegions() {
@@ -262,14 +267,14 @@ class MassFailureDetectorTest {
   @Test
   void resetsWhenRegionOutageExplainsRemainingFailures() {
     TestFleet world = new TestFleet().clusters(3, "eu", "us").clusters(2, "us", "ap");
-    brake.update(world.failing(3, 4).lost("eu").view(), TestCluster.NOW);
-    assertThat(brake.isTripped()).isTrue();
+    massFailures.update(world.failing(3, 4).lost("eu").view(), TestCluster.NOW);
+    assertThat(massFailures.isTripped()).isTrue();
 
     TestFleet left = new TestFleet().clusters(3, "eu", "us").clusters(2, "us", "ap").lost("eu");
-    brake.update(left.view(), TestCluster.NOW + 1);
-    assertThat(brake.isTripped()).as("the others have just recovered").isTrue();
-    brake.update(left.view(), TestCluster.NOW + Duration.ofSeconds(11).toNanos());
-    assertThat(brake.isTripped()).isFalse();
+    massFailures.update(left.view(), TestCluster.NOW + 1);
+    assertThat(massFailures.isTripped()).as("the others have just recovered").isTrue();
+    massFailures.update(left.view(), TestCluster.NOW + Duration.ofSeconds(11).toNanos());
+    assertThat(massFailures.isTripped()).isFalse();
   }
 
   /** Creates a single-region fleet in which the given clusters have lost their primaries. */

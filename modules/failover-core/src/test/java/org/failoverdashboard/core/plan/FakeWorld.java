@@ -156,7 +156,7 @@ class FakeWorld
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException {
+  public StandbyPosition detach(Node standby, Duration maxWait) throws NodeOperationException {
     call("cut " + standby.name());
     requireIntent(FailoverStep.CUT, standby);
     Server server = up(standby);
@@ -190,15 +190,15 @@ class FakeWorld
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
-    waitedToSettle = waitedToSettle.plus(patience);
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration maxWait) {
+    waitedToSettle = waitedToSettle.plus(maxWait);
     return heldUpForAMoment
         ? new StandbyPosition(cut.node(), cut.position(), cut.timeline(), cut.replayPaused())
         : cut;
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience) throws NodeOperationException {
+  public Promoted promote(Node standby, Duration maxWait) throws NodeOperationException {
     call("promote " + standby.name());
     requireIntent(FailoverStep.PROMOTE, standby);
     Server server = up(standby);
@@ -217,7 +217,7 @@ class FakeWorld
   }
 
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration maxWait)
       throws NodeOperationException {
     call("prove " + primary.name() + (standbys ? "" : " locally"));
     requireIntent(FailoverStep.PROVE, primary);
@@ -229,7 +229,7 @@ class FakeWorld
   }
 
   @Override
-  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration maxWait)
       throws NodeOperationException {
     call("follow " + standby.name());
     requireIntent(FailoverStep.REPOINT, standby);
@@ -259,7 +259,7 @@ class FakeWorld
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
+  public Lsn quiesce(Node primary, long term, Duration maxWait) throws NodeOperationException {
     throw new AssertionError("no failover quiesces a primary");
   }
 
@@ -269,7 +269,7 @@ class FakeWorld
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws NodeOperationException {
+  public Lsn catchUp(Node standby, Lsn position, Duration maxWait) throws NodeOperationException {
     throw new AssertionError("no failover waits for a standby");
   }
 

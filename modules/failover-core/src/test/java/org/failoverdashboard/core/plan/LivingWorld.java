@@ -93,7 +93,7 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
+  public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
     call("quiesce " + primary.name());
     requireIntent(FailoverStep.QUIESCE, primary);
     Server server = up(primary);
@@ -105,8 +105,8 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException {
-    StandbyPosition cut = super.detach(standby, patience);
+  public StandbyPosition detach(Node standby, Duration timeout) throws NodeOperationException {
+    StandbyPosition cut = super.detach(standby, timeout);
     if (insists && standby.name().equals("beta")) {
       throw new NodeOperationException(false, "a client keeps writing on alpha");
     }
@@ -123,7 +123,7 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws NodeOperationException {
+  public Lsn catchUp(Node standby, Lsn position, Duration timeout) throws NodeOperationException {
     call("catch up " + standby.name());
     Server server = up(standby);
     if (!targetStuck) {
@@ -141,12 +141,12 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience) throws NodeOperationException {
+  public Promoted promote(Node standby, Duration timeout) throws NodeOperationException {
     if (server(standby.name()).position < acknowledged) {
       throw new AssertionError(standby.name() + " lacks what was acknowledged");
     }
     fork = server(standby.name()).position;
-    return super.promote(standby, patience);
+    return super.promote(standby, timeout);
   }
 
   @Override

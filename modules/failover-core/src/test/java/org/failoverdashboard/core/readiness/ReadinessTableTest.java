@@ -152,7 +152,7 @@ class ReadinessTableTest {
             "cloudnativepg-undeclared",
             "managed-elsewhere"),
         new Case(
-            it -> it.patroni(ManagerStatus.unresponsive("nobody answers")),
+            it -> it.patroni(ManagerStatus.unresponsive("no response")),
             "patroni-silent",
             "patroni"),
         new Case(it -> it.patroni(patroni(true, "streaming", false)), "patroni-paused", "patroni"),

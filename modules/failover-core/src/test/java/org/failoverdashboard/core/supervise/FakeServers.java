@@ -44,31 +44,31 @@ public final class FakeServers implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience) throws NodeOperationException {
+  public StandbyPosition detach(Node standby, Duration timeout) throws NodeOperationException {
     done("cut", standby);
     return new StandbyPosition(standby, new Lsn(1000), 1, false);
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout) {
     return cut;
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience) throws NodeOperationException {
+  public Promoted promote(Node standby, Duration timeout) throws NodeOperationException {
     done("promote", standby);
     return new Promoted(2, new Lsn(1000));
   }
 
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException {
     done("prove", primary);
     return standbys ? WriteDurability.ACKNOWLEDGED : local;
   }
 
   @Override
-  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException {
     done("follow", standby);
     followedBy = upstream;
@@ -92,7 +92,7 @@ public final class FakeServers implements NodeOperations {
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
+  public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
     done("quiesce", primary);
     return new Lsn(1000);
   }
@@ -104,7 +104,7 @@ public final class FakeServers implements NodeOperations {
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience) throws NodeOperationException {
+  public Lsn catchUp(Node standby, Lsn position, Duration timeout) throws NodeOperationException {
     done("catch up", standby);
     return position;
   }

@@ -257,7 +257,7 @@ class StandbyRepointerTest {
   /** The intent was recorded under the lease, which may be another's by now. */
   @Test
   void doesNotRepointWithAStaleIntent() {
-    room.records.afterRecord = () -> room.advance(room.means().patience().intent());
+    room.records.afterRecord = () -> room.advance(room.means().timeouts().intent());
 
     tendFromTheStart();
 

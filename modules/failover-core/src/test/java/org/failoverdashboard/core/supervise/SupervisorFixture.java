@@ -113,16 +113,16 @@ public final class SupervisorFixture
     return emitter;
   }
 
-  public FailoverCircuitBreaker brake() {
-    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+  public FailoverCircuitBreaker breaker() {
+    MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     return new FailoverCircuitBreaker(
-        brake, () -> regions, records, emitter, Actor.observer("here"), this);
+        massFailures, () -> regions, records, emitter, Actor.observer("here"), this);
   }
 
   /** Of an observer that started a minute ago. */
   public SnapshotFactory situation() {
     SnapshotFactory snapshotFactory =
-        new SnapshotFactory(this, this, records, records, brake(), this);
+        new SnapshotFactory(this, this, records, records, breaker(), this);
     advance(Duration.ofMinutes(1));
     return snapshotFactory;
   }

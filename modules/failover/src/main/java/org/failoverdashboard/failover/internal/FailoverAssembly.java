@@ -2,22 +2,11 @@ package org.failoverdashboard.failover.internal;
 
 import java.lang.System.Logger;
 import java.nio.file.Path;
-import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadFactory;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import javax.sql.DataSource;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.common.secrets.SecretCipher;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.TokenBucket;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.domain.MassFailureDetector;
@@ -39,12 +28,10 @@ import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
-import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
@@ -53,8 +40,6 @@ import org.failoverdashboard.failover.internal.clients.RouteStore;
 import org.failoverdashboard.failover.internal.clients.RoutingContext;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.kubernetes.CloudNativePgClient;
-import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
-import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.lost.LostTransactionStore;
 import org.failoverdashboard.failover.internal.maintenance.DefaultMaintenanceJobService;
 import org.failoverdashboard.failover.internal.maintenance.JobContext;
@@ -81,6 +66,8 @@ import org.failoverdashboard.failover.internal.readiness.DefaultTakeoverService;
 import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
@@ -93,83 +80,14 @@ import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler
 import org.failoverdashboard.failover.internal.servers.SlotNameStore;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
-import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Wires the failover module together, with or without a container. The caller runs each {@link
- * FailoverTask} at its interval and passes in the observations.
- */
+/** Wires the failover module together, with or without a container. */
 public final class FailoverAssembly {
-  /** The periodic tasks. Each first runs at startup. */
-  public enum FailoverTask {
-    LEAD(LeaderLease.RENEWAL_INTERVAL),
-    RECORDS(Duration.ofSeconds(1)),
-    RECONSIDER(Duration.ofMillis(250)),
-    /** Each cluster has its turn every five seconds. */
-    REHEARSE(Duration.ofMillis(500)),
-    REHEARSE_RECORDS(Duration.ofSeconds(5)),
-    /** Checks fenced former primaries. */
-    FENCES(Duration.ofSeconds(1)),
-    SLOTS(Duration.ofSeconds(30)),
-    LOST_ROWS(Duration.ofMinutes(10)),
-    /** Each cluster has its turn every half minute. */
-    READINESS(ReadinessMonitor.TURN);
-
-    private final Duration every;
-
-    FailoverTask(Duration every) {
-      this.every = every;
-    }
-
-    public Duration every() {
-      return every;
-    }
-  }
-
-  /**
-   * The module's dependencies.
-   *
-   * @param database the control database
-   * @param events stores events in the same transaction as their change
-   * @param control tracks the control database's availability
-   * @param controlRegion its region code, if configured
-   * @param authority checks permissions for scheduled switchovers
-   * @param rejoinCommand the command template, if configured
-   * @param rejoinLimit the command's timeout
-   * @param kubernetesDirectory the directory of Kubernetes connections, if configured
-   * @param listeners receive events; must not block
-   */
-  public record FailoverDependencies(
-      DataSource database,
-      EventStore events,
-      ControlDatabase control,
-      Optional<String> controlRegion,
-      MonitoringService watches,
-      NodeConnections connections,
-      Inventory inventory,
-      BiConsumer<InventoryEdit, Actor> editor,
-      SecretCipher sealer,
-      SwitchoverPermission authority,
-      Optional<String> rejoinCommand,
-      Duration rejoinLimit,
-      HookSettings hooks,
-      Optional<String> kubernetesDirectory,
-      PatroniClientCertificate patroniCertificate,
-      Consumer<DomainEvent> listeners,
-      ThreadFactory threads,
-      IdGenerator ids,
-      Time time) {}
-
   private static final Logger LOG = System.getLogger(FailoverAssembly.class.getName());
 
   /** The burst size and rate limit for recorded decisions of all clusters. */
@@ -177,69 +95,60 @@ public final class FailoverAssembly {
 
   private static final double CONSIDERED_A_SECOND = 50;
 
-  /**
-   * Enough for a switchover to finish or roll back. Liberty waits 20 s (server.xml, {@code
-   * stopTimeout}).
-   */
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
-
   private final FailoverDependencies given;
   private final LeaderLease lease;
-  private final LeaderElection leaderElection;
   private final EventEmitter emitter;
   private final LostTransactionStore lostTransactions;
   private final TokenBucket considered;
-  private final JdbcFailoverRepository ledger;
+  private final JdbcFailoverRepository repository;
   private final JdbcVoteStore jdbcVoteStore;
-  private final FailoverCircuitBreaker brake;
+  private final FailoverCircuitBreaker breaker;
   private final JdbcCircuitBreakerService breakerService;
   private final SnapshotFactory snapshotFactory;
   private final WalSenderBlocker walSenderBlocker;
   private final SupervisorRegistry supervisorRegistry;
   private final RejoinCoordinator rejoinCoordinator;
-  private final ReplicationSlotReconciler slotReconciler;
   private final OwnershipStore ownershipStore;
   private final PatroniRestClient patroni;
   private final ManagerClient managers;
   private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
   private final LogicalSlotReconciler logicalSlots;
-  private final FenceMonitor fenceMonitor;
   private final ClientRouter clients;
   private final DrillSwitchback drillSwitchback;
   private final DefaultApprovalService approvals;
   private final DefaultRegionMoveService moves;
   private final RegionMoveExecutor regionMoveExecutor;
-  private final DefaultSwitchoverScheduler appointments;
+  private final DefaultSwitchoverScheduler scheduler;
   private final MaintenanceJobService maintenanceJobs;
   private final ConfiguredHooks hooks;
   private final RateLimitedErrorLog errors;
-  private final PeriodicJobRunner jobs;
+  private final FailoverRunner runner;
 
   public FailoverAssembly(FailoverDependencies given) {
-    String observer = given.watches().instanceName();
+    String observer = given.monitors().instanceName();
     this.given = given;
     this.errors = new RateLimitedErrorLog(LOG::log, given.time());
     // The lease belongs to this run, so a restarted instance is a new holder.
     this.lease =
         new LeaderLease(given.database(), observer + "/" + given.ids().next(), given.time());
-    this.leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
+    LeaderElection leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
     this.lostTransactions =
         new LostTransactionStore(
-            given.database(), given.sealer(), given.events(), emitter, Actor.observer(observer));
+            given.database(), given.cipher(), given.events(), emitter, Actor.observer(observer));
     this.considered = new TokenBucket(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
-    this.ledger =
+    this.repository =
         new JdbcFailoverRepository(
             given.database(),
             lease.holder(),
-            given.sealer(),
+            given.cipher(),
             given.inventory(),
             observer,
             this::recovered,
             given.threads());
     this.jdbcVoteStore = new JdbcVoteStore(given.database(), observer);
-    this.brake =
+    this.breaker =
         new FailoverCircuitBreaker(
             new MassFailureDetector(MassFailureDetector.Limits.DEFAULT),
             given.inventory()::regions,
@@ -248,15 +157,15 @@ public final class FailoverAssembly {
             Actor.observer(observer),
             given.time());
     this.breakerService =
-        new JdbcCircuitBreakerService(brake, given.database(), given.events(), lease, observer);
+        new JdbcCircuitBreakerService(breaker, given.database(), given.events(), lease, observer);
     this.snapshotFactory =
         new SnapshotFactory(
-            given.watches(), given.control(), lease, jdbcVoteStore, brake, given.time());
+            given.monitors(), given.control(), lease, jdbcVoteStore, breaker, given.time());
     this.hooks =
         new ConfiguredHooks(
             given.hooks(),
             given.database(),
-            given.watches(),
+            given.monitors(),
             emitter,
             given.threads(),
             given.time());
@@ -269,11 +178,11 @@ public final class FailoverAssembly {
             new CloudNativePgClient(
                 given.inventory(), given.kubernetesDirectory().map(Path::of), given.time()));
     OwnershipMarkerWriter markerWriter =
-        new OwnershipMarkerWriter(given.connections(), ledger, lease, observer);
+        new OwnershipMarkerWriter(given.connections(), repository, lease, observer);
     this.readiness =
         new ReadinessMonitor(
             given.connections(),
-            given.watches(),
+            given.monitors(),
             snapshotFactory::ifPrimaryLost,
             new DeploymentFacts(
                 given.rejoinCommand().isPresent(),
@@ -291,7 +200,7 @@ public final class FailoverAssembly {
         new ClientRouter(
             new RoutingContext(
                 given.inventory(),
-                given.watches(),
+                given.monitors(),
                 new RouteStore(given.database(), lease),
                 lease,
                 this::routesClients,
@@ -303,7 +212,7 @@ public final class FailoverAssembly {
     this.logicalSlots =
         new LogicalSlotReconciler(
             given.connections(),
-            given.watches(),
+            given.monitors(),
             readiness,
             readiness::logicalSlots,
             seen -> snapshotFactory.snapshot(seen).circumstances().failoverRunning(),
@@ -316,30 +225,30 @@ public final class FailoverAssembly {
     this.supervisorRegistry =
         new SupervisorRegistry(
             given.inventory(),
-            ledger,
+            repository,
             lease,
-            new PendingWorkDispatcher(ledger, lease, snapshotFactory),
+            new PendingWorkDispatcher(repository, lease, snapshotFactory),
             this::supervisor,
             given.threads());
     this.rejoinCoordinator = rejoiner();
     this.drillSwitchback =
         new DrillSwitchback(
             new LeaseGuardedStatements(given.database(), lease.holder()), lease, given.ids());
-    this.slotReconciler =
+    ReplicationSlotReconciler slotReconciler =
         new ReplicationSlotReconciler(
             new JdbcReplicationSlots(new NodeSql(given.connections(), node -> false)),
             new SlotNameStore(given.database()),
-            ledger.upstreams(),
-            given.watches(),
+            repository.upstreams(),
+            given.monitors(),
             lease,
             new VirtualThreadExecutor(given.threads()),
             readiness,
             emitter);
-    this.fenceMonitor =
+    FenceMonitor fenceMonitor =
         new FenceMonitor(
             new NodeSql(given.connections(), node -> false),
             walSenderBlocker,
-            given.watches(),
+            given.monitors(),
             lease,
             new VirtualThreadExecutor(given.threads()),
             readiness,
@@ -356,7 +265,7 @@ public final class FailoverAssembly {
     this.moves =
         new DefaultRegionMoveService(
             given.inventory(),
-            given.watches(),
+            given.monitors(),
             snapshotFactory,
             readiness,
             managers,
@@ -369,15 +278,15 @@ public final class FailoverAssembly {
             moveStore,
             operationService(),
             given.inventory(),
-            given.watches(),
+            given.monitors(),
             snapshotFactory,
             readiness,
             node -> logicalSlots.preparing().contains(node),
             lease);
-    this.appointments =
+    this.scheduler =
         new DefaultSwitchoverScheduler(
             given.inventory(),
-            given.watches(),
+            given.monitors(),
             snapshotFactory,
             readiness,
             managers,
@@ -388,7 +297,7 @@ public final class FailoverAssembly {
             emitter,
             given.ids(),
             given.time(),
-            ledger::hasBegun);
+            repository::hasBegun);
     JobContext jobContext = jobContext();
     this.maintenanceJobs = new DefaultMaintenanceJobService(jobContext);
     JobExecutor jobExecutor =
@@ -396,7 +305,7 @@ public final class FailoverAssembly {
             jobContext,
             given.threads(),
             (cluster, error) -> errors.failed("run a restart or rebuild", cluster, error));
-    this.jobs =
+    PeriodicJobRunner jobs =
         new PeriodicJobRunner(
             List.of(
                 new Job("read the circuit breaker state", breakerService::read),
@@ -406,7 +315,7 @@ public final class FailoverAssembly {
                 new Job("read the running failovers", supervisorRegistry::readRecords),
                 new Job("maintain logical slots", logicalSlots::reconcile),
                 new Job("advance evacuations and failbacks", regionMoveExecutor::reconcile),
-                new Job("start scheduled switchovers", appointments::reconcile),
+                new Job("start scheduled switchovers", scheduler::reconcile),
                 new Job("read the pending operations", supervisorRegistry::dispatchOperations),
                 new Job("rejoin former primaries", rejoinCoordinator::reconcile),
                 new Job("run restarts and rebuilds", jobExecutor::reconcile),
@@ -418,6 +327,21 @@ public final class FailoverAssembly {
                 new Job("read the ownership records", ownershipStore::read)),
             errors,
             given.control()::reportUnavailable);
+    this.runner =
+        new FailoverRunner(
+            given,
+            lease,
+            leaderElection,
+            supervisorRegistry,
+            snapshotFactory,
+            jobs,
+            fenceMonitor,
+            slotReconciler,
+            lostTransactions,
+            ownershipStore,
+            readiness,
+            clients,
+            hooks);
   }
 
   /**
@@ -433,7 +357,7 @@ public final class FailoverAssembly {
 
   private boolean isNeeded() {
     return snapshotFactory.isAlone()
-        || given.watches().all().stream()
+        || given.monitors().all().stream()
             .flatMap(seen -> seen.observations().nodes().stream())
             .anyMatch(node -> node.current().isPresent());
   }
@@ -445,7 +369,7 @@ public final class FailoverAssembly {
     emitter.write(
         known.name(),
         "cluster.primary_adopted",
-        Actor.observer(given.watches().instanceName()),
+        Actor.observer(given.monitors().instanceName()),
         null,
         "the control database lost the record that %s was published as the primary in term %d. The record was restored. Check that the control database uses synchronous replication"
             .formatted(primary, known.term()),
@@ -467,19 +391,19 @@ public final class FailoverAssembly {
         given.listeners(),
         considered,
         given.threads(),
-        given.watches().instanceName(),
+        given.monitors().instanceName(),
         given.ids(),
         given.time());
   }
 
   private SupervisorContext supervisorContext(ClusterId cluster) {
     return new SupervisorContext(
-        given.watches(),
-        ledger,
+        given.monitors(),
+        repository,
         lease,
         new JdbcNodeOperations(
             given.connections(),
-            new ObservedNodeState(given.watches(), cluster),
+            new ObservedNodeState(given.monitors(), cluster),
             walSenderBlocker,
             given.time()),
         new VirtualThreadExecutor(given.threads()),
@@ -499,7 +423,7 @@ public final class FailoverAssembly {
 
   private String nameOf(ClusterId cluster) {
     return given
-        .watches()
+        .monitors()
         .cluster(cluster)
         .map(seen -> seen.observations().cluster().name())
         .orElseGet(cluster::toString);
@@ -511,7 +435,7 @@ public final class FailoverAssembly {
         new NodeInspector(given.connections(), new VirtualThreadExecutor(given.threads())),
         given.inventory(),
         given.editor(),
-        given.watches(),
+        given.monitors(),
         snapshotFactory,
         readiness,
         operationService(),
@@ -537,8 +461,8 @@ public final class FailoverAssembly {
   private RejoinCoordinator rejoiner() {
     Optional<RejoinAction> rejoinAction = rejoinCommand().map(it -> it.in(given.threads()));
     return new RejoinCoordinator(
-        ledger,
-        given.watches(),
+        repository,
+        given.monitors(),
         lease,
         snapshotFactory,
         readiness,
@@ -554,7 +478,7 @@ public final class FailoverAssembly {
   /** What would be done if a primary were lost now. */
   public PredictionService explanations() {
     return new FailoverPredictor(
-        given.watches(), snapshotFactory, readiness, given.controlRegion());
+        given.monitors(), snapshotFactory, readiness, given.controlRegion());
   }
 
   /** Sets the listener for readiness changes. */
@@ -578,7 +502,7 @@ public final class FailoverAssembly {
     return new DefaultOperationService(
         given.inventory(),
         new OperationValidator(ManualFailoverRequest.OVERRIDABLE),
-        new OperationPreview(given.watches(), snapshotFactory, readiness, managers),
+        new OperationPreview(given.monitors(), snapshotFactory, readiness, managers),
         new OperationStore(given.database(), given.events()),
         new OperationReader(given.database()),
         emitter,
@@ -611,7 +535,7 @@ public final class FailoverAssembly {
   }
 
   public SwitchoverScheduler switchoverScheduler() {
-    return appointments;
+    return scheduler;
   }
 
   public ApprovalService approvals() {
@@ -626,91 +550,7 @@ public final class FailoverAssembly {
     return breakerService;
   }
 
-  /** Runs one periodic task. */
-  public void perform(FailoverTask failoverTask) {
-    switch (failoverTask) {
-      case LEAD -> run("renew the leader lease", this::renewLease);
-      case RECORDS -> {
-        if (given.control().migrated()) {
-          jobs.runAll();
-        }
-      }
-      case RECONSIDER -> supervisorRegistry.wakeAll();
-      case REHEARSE -> supervisorRegistry.warmUp();
-      case REHEARSE_RECORDS -> supervisorRegistry.dryRunRecords();
-      case FENCES -> fenceMonitor.reconcile();
-      case SLOTS -> run("maintain replication slots", slotReconciler::reconcile);
-      case LOST_ROWS -> run("delete expired lost rows", lostTransactions::expireRows);
-      case READINESS -> {
-        if (ownershipStore.known()) {
-          readiness.checkDueClusters();
-        }
-      }
-    }
-  }
-
-  /** Passes an observation to its supervisor without blocking. */
-  public void observed(ClusterObserved observed) {
-    supervisorRegistry.observed(observed);
-  }
-
-  /** Clusters came, went, or changed. */
-  public void inventoryChanged() {
-    supervisorRegistry.reconcile();
-    clients.inventoryChanged();
-  }
-
-  /** Waits for running failovers, stops the supervisors and releases the leader lease. */
-  public void stop() {
-    supervisorRegistry.stopDispatching();
-    hooks.stop();
-    try {
-      awaitEnds();
-    } catch (InterruptedException now) {
-      Thread.currentThread().interrupt();
-    }
-    supervisorRegistry.stopAll();
-    clients.stop();
-    run("release the leader lease", lease::release);
-  }
-
-  /**
-   * Waits for the supervisors, so that no primary is left quiesced. The timers have stopped, so
-   * this renews the lease while a failover or switchover is running.
-   */
-  private void awaitEnds() throws InterruptedException {
-    long begun = given.time().nanoTime();
-    long led = begun;
-    long now = begun;
-    while (!supervisorRegistry.haveEnded() && now - begun < STOP_TIMEOUT.toNanos()) {
-      if (!snapshotFactory.isActing()) {
-        supervisorRegistry.end();
-      }
-      if (snapshotFactory.isActing() && now - led >= FailoverTask.LEAD.every().toNanos()) {
-        led = now;
-        perform(FailoverTask.LEAD);
-        run("read the running failovers", supervisorRegistry::readRecords);
-        supervisorRegistry.wakeAll();
-      }
-      given.time().sleep(Duration.ofMillis(20));
-      now = given.time().nanoTime();
-    }
-  }
-
-  /** Any SQL error here counts as an outage, because no failover can start without the lease. */
-  private void renewLease() throws SQLException {
-    try {
-      leaderElection.renew();
-      given.control().reportAvailable();
-    } catch (SQLException error) {
-      given.control().reportUnavailable(String.valueOf(error.getMessage()));
-      throw error;
-    }
-  }
-
-  private void run(String action, PeriodicJobRunner.Task task) {
-    if (given.control().migrated()) {
-      jobs.run(new Job(action, task));
-    }
+  public FailoverRunner runner() {
+    return runner;
   }
 }

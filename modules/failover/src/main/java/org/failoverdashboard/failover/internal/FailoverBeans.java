@@ -58,7 +58,7 @@ class FailoverBeans {
       EventStore store,
       ControlDatabase control,
       @ConfigProperty(name = "failover.db.region") Optional<String> controlRegion,
-      MonitoringService watches,
+      MonitoringService monitors,
       NodeConnections connections,
       Inventory inventory,
       InventoryEditor editor,
@@ -75,12 +75,12 @@ class FailoverBeans {
       Time time) {
     FailoverAssembly failover =
         new FailoverAssembly(
-            new FailoverAssembly.FailoverDependencies(
+            new FailoverDependencies(
                 ConnectionScope.wrap(database),
                 store,
                 control,
                 controlRegion,
-                watches,
+                monitors,
                 connections,
                 inventory,
                 (edit, actor) ->
@@ -133,7 +133,7 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  OperationService orderService(FailoverAssembly failover) {
+  OperationService operationService(FailoverAssembly failover) {
     return failover.operationService();
   }
 
@@ -145,7 +145,7 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  SwitchoverScheduler appointments(FailoverAssembly failover) {
+  SwitchoverScheduler scheduler(FailoverAssembly failover) {
     return failover.switchoverScheduler();
   }
 
@@ -163,7 +163,7 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  CircuitBreakerService stormBrakeService(FailoverAssembly failover) {
+  CircuitBreakerService circuitBreakerService(FailoverAssembly failover) {
     return failover.circuitBreakerService();
   }
 
@@ -172,11 +172,11 @@ class FailoverBeans {
   @Typed({InstanceHeartbeat.class, InstanceRegistry.class})
   InstanceHeartbeat presence(
       @ConfigProperty(name = "failover.observer.region") Optional<String> region,
-      MonitoringService watches,
+      MonitoringService monitors,
       IdGenerator idGenerator,
       Time time) {
     return new InstanceHeartbeat(
-        database, idGenerator.next(), watches.instanceName(), region.orElse(null), time);
+        database, idGenerator.next(), monitors.instanceName(), region.orElse(null), time);
   }
 
   @Produces

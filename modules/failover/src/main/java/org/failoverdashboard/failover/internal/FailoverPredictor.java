@@ -25,7 +25,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Predicts the decision for the failure of a primary or a region. */
 final class FailoverPredictor implements PredictionService {
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final ReadinessMonitor preflight;
   private final Optional<String> controlRegion;
@@ -34,19 +34,19 @@ final class FailoverPredictor implements PredictionService {
    * @param controlRegion the region of the control database, if configured
    */
   FailoverPredictor(
-      MonitoringService watches,
+      MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       ReadinessMonitor preflight,
       Optional<String> controlRegion) {
     this.controlRegion = controlRegion;
-    this.watches = watches;
+    this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflight = preflight;
   }
 
   @Override
   public Optional<FailoverPrediction> primaryLost(ClusterId cluster) {
-    return watches
+    return monitors
         .cluster(cluster)
         .map(seen ->
             explanation(
@@ -57,7 +57,7 @@ final class FailoverPredictor implements PredictionService {
 
   @Override
   public ClusterAssessment assess(ClusterId cluster) {
-    return watches
+    return monitors
         .cluster(cluster)
         .map(seen ->
             assess(
@@ -80,7 +80,7 @@ final class FailoverPredictor implements PredictionService {
 
   @Override
   public Map<ClusterId, ClusterAssessment> assessAll() {
-    return watches.all().stream()
+    return monitors.all().stream()
         .collect(
             Collectors.toMap(
                 seen -> seen.observations().cluster().id(),
@@ -97,7 +97,7 @@ final class FailoverPredictor implements PredictionService {
     return preflight
         .latest(cluster)
         .filter(Readiness::ready)
-        .flatMap(_ -> watches.cluster(cluster))
+        .flatMap(_ -> monitors.cluster(cluster))
         .filter(seen -> seen.diagnosis().kind().acceptsWrites())
         .map(seen -> assess(snapshotFactory.forPrediction(seen)).ready())
         .orElse(false);
@@ -124,7 +124,7 @@ final class FailoverPredictor implements PredictionService {
   public List<FailoverPrediction> regionLost(String region) {
     MassFailure massFailure =
         snapshotFactory.predictMassFailure(node -> node.region().equals(region));
-    return watches.all().stream()
+    return monitors.all().stream()
         .filter(seen -> touches(seen.observations().cluster(), region))
         .map(seen -> {
           Cluster cluster = seen.observations().cluster();

@@ -23,7 +23,6 @@ import java.util.List;
 import org.failoverdashboard.common.postgres.ConnectionScope;
 import org.failoverdashboard.common.time.PeriodicLoop;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.failover.internal.FailoverAssembly.FailoverTask;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
@@ -50,11 +49,11 @@ public class FailoverTimers {
   /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
-    unlessLocalCopy(failover::inventoryChanged);
+    unlessLocalCopy(failover.runner()::inventoryChanged);
     for (FailoverTask failoverTask : FailoverTask.values()) {
       // The lease stays on a timer, because busy virtual threads could delay its renewal.
       if (failoverTask != FailoverTask.LEAD && failoverTask.every().toMillis() < 1_000) {
-        Runnable task = () -> unlessLocalCopy(() -> failover.perform(failoverTask));
+        Runnable task = () -> unlessLocalCopy(() -> failover.runner().perform(failoverTask));
         loops.add(
             new PeriodicLoop("failover-" + failoverTask, failoverTask.every(), task, time)
                 .start(threads));
@@ -68,7 +67,7 @@ public class FailoverTimers {
   @Timeout
   void due(Timer timer) {
     FailoverTask task = FailoverTask.valueOf((String) timer.getInfo());
-    Runnable work = () -> unlessLocalCopy(() -> failover.perform(task));
+    Runnable work = () -> unlessLocalCopy(() -> failover.runner().perform(task));
     if (task == FailoverTask.RECORDS) {
       // Other tasks wait for nodes, and must not hold a connection meanwhile.
       ConnectionScope.run(work);
@@ -86,12 +85,12 @@ public class FailoverTimers {
 
   /** Public, as an EJB's observers must be. */
   public void inventoryChanged(@Observes InventoryChanged changed) {
-    unlessLocalCopy(failover::inventoryChanged);
+    unlessLocalCopy(failover.runner()::inventoryChanged);
   }
 
   @PreDestroy
   void stop() {
     loops.forEach(Thread::interrupt);
-    failover.stop();
+    failover.runner().stop();
   }
 }

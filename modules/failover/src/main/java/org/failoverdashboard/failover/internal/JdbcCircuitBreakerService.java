@@ -14,8 +14,8 @@ import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.CircuitBreakerState;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   private static final String NEWEST =
       "select id from storm_brake_release order by released_at desc, id desc limit 1";
 
-  private final FailoverCircuitBreaker brake;
+  private final FailoverCircuitBreaker breaker;
   private final DataSource database;
   private final EventStore events;
   private final LeaderLease lease;
@@ -39,12 +39,12 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   private @Nullable UUID lastOwn;
 
   JdbcCircuitBreakerService(
-      FailoverCircuitBreaker brake,
+      FailoverCircuitBreaker breaker,
       DataSource database,
       EventStore events,
       LeaderLease lease,
       String observer) {
-    this.brake = brake;
+    this.breaker = breaker;
     this.database = database;
     this.events = events;
     this.lease = lease;
@@ -53,14 +53,14 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
 
   @Override
   public CircuitBreakerState state() {
-    return new CircuitBreakerState(observer, lease.leading(), brake.massFailure().orElse(null));
+    return new CircuitBreakerState(observer, lease.leading(), breaker.massFailure().orElse(null));
   }
 
   @Override
   public CircuitBreakerState release(Actor by, @Nullable String reason) {
     String why = ReasonValidator.required(reason);
     DomainEvent told =
-        brake
+        breaker
             .releaseEvent(by, why)
             .orElseThrow(() ->
                 new InventoryConflictException(
@@ -78,7 +78,7 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
               events.append(connection, List.of(told));
               return told;
             }));
-    brake.release(told);
+    breaker.release(told);
     return state();
   }
 
@@ -89,7 +89,7 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   void read() throws SQLException {
     UUID newest = newest();
     if (isNew(newest)) {
-      brake.reset();
+      breaker.reset();
     }
   }
 

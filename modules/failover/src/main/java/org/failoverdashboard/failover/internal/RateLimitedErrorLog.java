@@ -45,8 +45,8 @@ final class RateLimitedErrorLog {
     SQLException sql = sqlCause(error);
     boolean bug = sql == null && error instanceof RuntimeException;
     boolean superseded =
-        error instanceof FailoverLogException ledger
-            && ledger.kind() == FailoverLogException.Kind.NOT_LEADING;
+        error instanceof FailoverLogException repository
+            && repository.kind() == FailoverLogException.Kind.NOT_LEADING;
     Level level = bug ? Level.ERROR : superseded ? Level.INFO : Level.WARNING;
     String kind = sql == null ? error.getClass().getName() : "SQLSTATE " + sql.getSQLState();
     long count = countIfDue(new Key(action, level, kind));

@@ -22,8 +22,8 @@ import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.failover.api.FailoverCapability;
-import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -57,7 +57,7 @@ final class SupervisorRegistry implements FailoverCapability {
   }
 
   private final Inventory inventory;
-  private final JdbcFailoverRepository ledger;
+  private final JdbcFailoverRepository repository;
   private final LeaderLease lease;
   private final PendingWorkDispatcher workDispatcher;
   private final BiFunction<ClusterId, ClusterSupervisor.WakeSignal, ClusterSupervisor> supervisors;
@@ -69,13 +69,13 @@ final class SupervisorRegistry implements FailoverCapability {
 
   SupervisorRegistry(
       Inventory inventory,
-      JdbcFailoverRepository ledger,
+      JdbcFailoverRepository repository,
       LeaderLease lease,
       PendingWorkDispatcher workDispatcher,
       BiFunction<ClusterId, ClusterSupervisor.WakeSignal, ClusterSupervisor> supervisors,
       ThreadFactory threads) {
     this.inventory = inventory;
-    this.ledger = ledger;
+    this.repository = repository;
     this.lease = lease;
     this.workDispatcher = workDispatcher;
     this.supervisors = supervisors;
@@ -187,9 +187,9 @@ final class SupervisorRegistry implements FailoverCapability {
 
   private @Nullable String objection() {
     try {
-      ledger.checkEncryption();
+      repository.checkEncryption();
       if (lease.leading()) {
-        ledger.dryRun(lease.token());
+        repository.dryRun(lease.token());
       }
       return null;
     } catch (FailoverLogException found) {

@@ -48,8 +48,8 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
   void releaseAppliesOnceOnOtherInstances() throws SQLException {
     MassFailureDetector ours = engaged();
     MassFailureDetector theirs = engaged();
-    JdbcCircuitBreakerService here = brake("here", ours);
-    JdbcCircuitBreakerService there = brake("there", theirs);
+    JdbcCircuitBreakerService here = massFailures("here", ours);
+    JdbcCircuitBreakerService there = massFailures("there", theirs);
     here.read();
     there.read();
 
@@ -76,10 +76,10 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
 
   @Test
   void ignoresAReleaseFromBeforeStartup() throws SQLException {
-    brake("here", engaged()).release(ADMIN, "why");
+    massFailures("here", engaged()).release(ADMIN, "why");
     MassFailureDetector later = engaged();
 
-    brake("there", later).read();
+    massFailures("there", later).read();
 
     assertThat(later.isTripped()).isTrue();
   }
@@ -87,15 +87,15 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
   @Test
   void releaseRequiresATrippedBreakerAndAReason() throws SQLException {
     MassFailureDetector on = engaged();
-    JdbcCircuitBreakerService off = brake("here", new MassFailureDetector(ANY_IS_A_STORM));
+    JdbcCircuitBreakerService off = massFailures("here", new MassFailureDetector(ANY_IS_A_STORM));
 
     assertThatThrownBy(() -> off.release(ADMIN, "why"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("instance here has not tripped");
-    assertThatThrownBy(() -> brake("here", on).release(ADMIN, " "))
+    assertThatThrownBy(() -> massFailures("here", on).release(ADMIN, " "))
         .isInstanceOf(InvalidInputException.class);
     assertThat(on.isTripped()).isTrue();
-    assertThat(brake("here", on).newest()).isNull();
+    assertThat(massFailures("here", on).newest()).isNull();
     assertThat(events).isEmpty();
     assertThat(recorded).isEmpty();
   }
@@ -103,7 +103,7 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
   @Test
   void releaseFailsIfItsEventCannotBeStored() throws SQLException {
     MassFailureDetector on = engaged();
-    JdbcCircuitBreakerService here = brake("here", on);
+    JdbcCircuitBreakerService here = massFailures("here", on);
     history =
         (_, _) -> {
           throw new SQLException("no room");
@@ -118,13 +118,13 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
   }
 
   private MassFailureDetector engaged() {
-    MassFailureDetector brake = new MassFailureDetector(ANY_IS_A_STORM);
-    storm(brake, 1);
-    return brake;
+    MassFailureDetector massFailures = new MassFailureDetector(ANY_IS_A_STORM);
+    storm(massFailures, 1);
+    return massFailures;
   }
 
   /** Nobody elsewhere could testify. */
-  private void storm(MassFailureDetector brake, int number) {
+  private void storm(MassFailureDetector massFailures, int number) {
     Cluster like = known();
     ClusterId id = new ClusterId(new UUID(0, number));
     Cluster cluster = new Cluster(id, "c", like.policy(), List.of(old), 0, old.id(), false, 0);
@@ -132,16 +132,18 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
         new ClusterObserved(
             new ClusterObservations(cluster, List.of(NodeObservations.none(old))),
             new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, old.id(), "as the test says"));
-    brake.update(new RegionOutageDetector(List.of(dead), Map.of()), new SystemTime().nanoTime());
+    massFailures.update(
+        new RegionOutageDetector(List.of(dead), Map.of()), new SystemTime().nanoTime());
   }
 
-  private JdbcCircuitBreakerService brake(String observer, MassFailureDetector brake) {
+  private JdbcCircuitBreakerService massFailures(
+      String observer, MassFailureDetector massFailures) {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
     Actor actor = Actor.observer(observer);
     return new JdbcCircuitBreakerService(
-        new FailoverCircuitBreaker(brake, List::of, lease, emitter, actor, time),
+        new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, actor, time),
         database,
         (connection, told) -> {
           history.append(connection, told);

@@ -21,7 +21,7 @@ public final class LabServers {
   public static final String AS_RECEIVER =
       "assumeMinServerVersion=13&replication=database&preferQueryMode=simple";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private LabServers() {}
 
@@ -36,7 +36,7 @@ public final class LabServers {
 
   /** Asks until that is the answer. */
   public static void awaitAnswer(LabNode node, String question, String answer) throws SQLException {
-    long limit = System.nanoTime() + PATIENCE.toNanos();
+    long limit = System.nanoTime() + TIMEOUT.toNanos();
     for (String said = ask(node, question); !answer.equals(said); said = ask(node, question)) {
       assertThat(System.nanoTime() - limit)
           .as("%s on %s: %s", question, node.name(), said)
@@ -51,6 +51,8 @@ public final class LabServers {
   public static void execute(LabNode node, String... commands) throws SQLException {
     try (Connection connection = node.server().connect("postgres");
         Statement statement = connection.createStatement()) {
+      // A test timeout cannot interrupt a socket read, such as a commit that waits for a standby.
+      connection.setNetworkTimeout(Runnable::run, 120_000);
       for (String command : commands) {
         statement.execute(command);
       }

@@ -23,12 +23,12 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OperationService.Request;
-import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
 import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -66,7 +66,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
     PreFailoverTopology preFailoverTopology =
         new PreFailoverTopology(
             known(), old.id(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
-    return ledger()
+    return repository()
         .claim(
             id,
             new UUID(0, 8),
@@ -76,8 +76,8 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public void complete(FailoverClaim claim) throws FailoverLogException {
-    ledger().publish(claim, heir, true);
-    ledger().completed(claim);
+    repository().publish(claim, heir, true);
+    repository().completed(claim);
   }
 
   public Decision decision(DecisionOutcome outcome) {
@@ -85,7 +85,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
         "a-rule", outcome, "because", heir.id(), List.of(), null, List.of(), List.of(), List.of());
   }
 
-  public JdbcFailoverRepository ledger() {
+  public JdbcFailoverRepository repository() {
     return new JdbcFailoverRepository(
         database,
         lease.holder(),

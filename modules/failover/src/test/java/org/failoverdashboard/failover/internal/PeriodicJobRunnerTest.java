@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
-class PeriodicJobRunnerTest implements Time {
+class PeriodicJobRunnerTest {
+  private final ManualTime time = new ManualTime();
   private final List<String> log = new ArrayList<>();
   private final List<String> outages = new ArrayList<>();
   private final RateLimitedErrorLog errors =
-      new RateLimitedErrorLog((level, message, _) -> log.add(level + " " + message), this);
-  private long nanos;
+      new RateLimitedErrorLog((level, message, _) -> log.add(level + " " + message), time);
+
   private int laterRuns;
 
   @Test
@@ -67,7 +67,7 @@ class PeriodicJobRunnerTest implements Time {
   void repeatedErrorIsLoggedOnceAMinuteAndDoesNotHideADifferentError() {
     for (int second = 0; second <= 60; second++) {
       errors.failed("read", "shop", new SQLException("down", "08006"));
-      sleep(Duration.ofSeconds(1));
+      time.pass(Duration.ofSeconds(1));
     }
     errors.failed("read", "shop", new SQLException("denied", "42501"));
 
@@ -84,20 +84,5 @@ class PeriodicJobRunnerTest implements Time {
         List.of(new Job("read", failing), new Job("count", () -> laterRuns++)),
         errors,
         outages::add);
-  }
-
-  @Override
-  public Instant now() {
-    return Instant.EPOCH;
-  }
-
-  @Override
-  public long nanoTime() {
-    return nanos;
-  }
-
-  @Override
-  public void sleep(Duration duration) {
-    nanos += duration.toNanos();
   }
 }

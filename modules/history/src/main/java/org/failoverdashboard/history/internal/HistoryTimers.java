@@ -62,7 +62,7 @@ public class HistoryTimers {
   private final NodeSampler sampler = new NodeSampler();
 
   @Inject private LiveClusterViews live;
-  @Inject private MonitoringService watches;
+  @Inject private MonitoringService monitors;
   @Inject private ClusterViewRecorder views;
   @Inject private SampleQueue queue;
   @Inject private SampleMaintenance upkeep;
@@ -98,7 +98,7 @@ public class HistoryTimers {
           queue.offer(
               sampler.take(
                   live.clusters(),
-                  cluster -> watches.commitTime(cluster, nanos),
+                  cluster -> monitors.commitTime(cluster, nanos),
                   time.now(),
                   nanos));
           views.catchUp();

@@ -133,9 +133,9 @@ class EventQueueTest {
     });
   }
 
-  private boolean awaitDone(Duration patience) {
+  private boolean awaitDone(Duration timeout) {
     try {
-      return queue.awaitDone(patience);
+      return queue.awaitDone(timeout);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

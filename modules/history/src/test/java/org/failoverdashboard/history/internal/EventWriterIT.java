@@ -101,16 +101,16 @@ class EventWriterIT extends StoredHistory {
   @Test
   void whatIsAnsweredForIsInTheStoreOrInTheJournalThatTheNextRunFinds(@TempDir Path directory)
       throws Exception {
-    Duration patience = Duration.ofSeconds(30);
+    Duration timeout = Duration.ofSeconds(30);
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
     TestObserver observer = new TestObserver(control, BOUND, journal);
     observer.record(events.numbered(0));
-    assertThat(observer.durability.awaitDurable(0, patience)).isTrue();
+    assertThat(observer.durability.awaitDurable(0, timeout)).isTrue();
     assertThat(storedNumbers()).containsExactly(0);
 
     control.kill();
     observer.record(events.numbered(1));
-    assertThat(observer.durability.awaitDurable(0, patience)).isTrue();
+    assertThat(observer.durability.awaitDurable(0, timeout)).isTrue();
     observer.kill();
     journal.close();
     control.start();

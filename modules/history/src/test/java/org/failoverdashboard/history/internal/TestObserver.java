@@ -39,7 +39,7 @@ import org.failoverdashboard.history.internal.incidents.JdbcIncidentService;
 final class TestObserver implements AutoCloseable {
   static final JsonMapper JSON = JsonMapper.builder().addModule(new JavaTimeModule()).build();
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Time TIME = new SystemTime();
 
   final List<RecordedEvent> told = Collections.synchronizedList(new ArrayList<>());
@@ -96,7 +96,7 @@ final class TestObserver implements AutoCloseable {
   }
 
   static void await(BooleanSupplier condition) {
-    Eventually.holds("what the test asks for", PATIENCE, condition);
+    Eventually.holds("what the test asks for", TIMEOUT, condition);
   }
 
   /** The program ends at once: what is not on disk is gone. */
@@ -108,7 +108,7 @@ final class TestObserver implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     writer.stop();
-    if (!thread.join(PATIENCE)) {
+    if (!thread.join(TIMEOUT)) {
       thread.interrupt();
     }
   }

@@ -32,11 +32,11 @@ public final class LabWriter implements AutoCloseable {
   private volatile @Nullable WriterSessionHolder writing;
   private long id;
 
-  private LabWriter(LabCluster cluster, Duration interval, Duration patience, Time time) {
+  private LabWriter(LabCluster cluster, Duration interval, Duration timeout, Time time) {
     this.seats =
         cluster.nodes().stream()
             .map(node ->
-                new WriterSessionHolder(node.name(), node.address(), cluster.writer(), patience))
+                new WriterSessionHolder(node.name(), node.address(), cluster.writer(), timeout))
             .toList();
     this.interval = interval;
     this.time = time;
@@ -49,11 +49,11 @@ public final class LabWriter implements AutoCloseable {
    * Starts to write.
    *
    * @param interval from the start of one commit to that of the next; a slower commit delays it
-   * @param patience after which a commit without an answer counts as failed
+   * @param timeout after which a commit without an answer counts as failed
    */
   public static LabWriter start(
-      LabCluster cluster, Duration interval, Duration patience, Time time) {
-    LabWriter writer = new LabWriter(cluster, interval, patience, time);
+      LabCluster cluster, Duration interval, Duration timeout, Time time) {
+    LabWriter writer = new LabWriter(cluster, interval, timeout, time);
     writer.thread.start();
     writer.seats.forEach(seat -> Thread.ofVirtual().start(() -> writer.keepWarm(seat)));
     return writer;

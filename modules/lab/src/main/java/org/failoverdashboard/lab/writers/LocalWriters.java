@@ -23,15 +23,15 @@ public final class LocalWriters implements AutoCloseable {
   private final AcknowledgedCommits promises = new AcknowledgedCommits();
   private final LabCluster cluster;
   private final Duration interval;
-  private final Duration patience;
+  private final Duration timeout;
   private final Time time;
   private final AtomicLong nextId;
   private volatile boolean closed;
 
-  private LocalWriters(LabCluster cluster, Duration interval, Duration patience, Time time) {
+  private LocalWriters(LabCluster cluster, Duration interval, Duration timeout, Time time) {
     this.cluster = cluster;
     this.interval = interval;
-    this.patience = patience;
+    this.timeout = timeout;
     this.time = time;
     // Negative, and so apart from the ids of a LabWriter.
     this.nextId = new AtomicLong(-time.now().toEpochMilli() * 1_000_000);
@@ -41,11 +41,11 @@ public final class LocalWriters implements AutoCloseable {
    * Starts to write on every node.
    *
    * @param interval between two tries of an open session
-   * @param patience after which a commit without an answer is given up with its connection
+   * @param timeout after which a commit without an answer is given up with its connection
    */
   public static LocalWriters start(
-      LabCluster cluster, Duration interval, Duration patience, Time time) {
-    LocalWriters writers = new LocalWriters(cluster, interval, patience, time);
+      LabCluster cluster, Duration interval, Duration timeout, Time time) {
+    LocalWriters writers = new LocalWriters(cluster, interval, timeout, time);
     for (LabNode node : cluster.nodes()) {
       writers.threads.add(
           Thread.ofVirtual()
@@ -74,7 +74,7 @@ public final class LocalWriters implements AutoCloseable {
 
   private void keepTrying(LabNode node) {
     WriterSessionHolder behindProxies =
-        new WriterSessionHolder(node.name(), node.server().address(), cluster.writer(), patience);
+        new WriterSessionHolder(node.name(), node.server().address(), cluster.writer(), timeout);
     try {
       while (!closed) {
         time.sleep(tryOnce(behindProxies));

@@ -26,11 +26,11 @@ public final class WriterSession implements AutoCloseable {
   /**
    * Connects.
    *
-   * @param patience after which an answer counts as none; at least a second is given to connect
+   * @param timeout after which an answer counts as none; at least a second is given to connect
    */
-  public static WriterSession open(HostPort address, Credentials credentials, Duration patience)
+  public static WriterSession open(HostPort address, Credentials credentials, Duration timeout)
       throws SQLException {
-    String seconds = Long.toString(Math.max(1, patience.toSeconds()));
+    String seconds = Long.toString(Math.max(1, timeout.toSeconds()));
     Properties properties = new Properties();
     properties.setProperty("user", credentials.user());
     properties.setProperty("password", credentials.password());
@@ -43,7 +43,7 @@ public final class WriterSession implements AutoCloseable {
         DriverManager.getConnection(
             "jdbc:postgresql://" + address + "/" + credentials.database(), properties);
     // In milliseconds, whereas socketTimeout counts seconds.
-    connection.setNetworkTimeout(Runnable::run, Math.toIntExact(patience.toMillis()));
+    connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
     return new WriterSession(connection);
   }
 

@@ -12,16 +12,16 @@ final class WriterSessionHolder {
   private final String node;
   private final HostPort address;
   private final Credentials credentials;
-  private final Duration patience;
+  private final Duration timeout;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile @Nullable WriterSession session;
   private volatile boolean left;
 
-  WriterSessionHolder(String node, HostPort address, Credentials credentials, Duration patience) {
+  WriterSessionHolder(String node, HostPort address, Credentials credentials, Duration timeout) {
     this.node = node;
     this.address = address;
     this.credentials = credentials;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** What is done with a session. */
@@ -77,7 +77,7 @@ final class WriterSessionHolder {
     if (open != null) {
       return open;
     }
-    open = WriterSession.open(address, credentials, patience);
+    open = WriterSession.open(address, credentials, timeout);
     session = open;
     if (left) {
       throw new SQLException("The writer has stopped");

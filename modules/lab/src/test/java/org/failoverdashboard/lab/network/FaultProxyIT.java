@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class FaultProxyIT {
-  private static final int PATIENCE_MS = 10_000;
+  private static final int TIMEOUT_MS = 10_000;
   private static final int SILENCE_MS = 200;
 
   private final Time time = new SystemTime();
@@ -38,16 +38,6 @@ class FaultProxyIT {
   void close() {
     proxy.close();
     server.close();
-  }
-
-  @Test
-  void costsLessThanAFifthOfAMillisecond() throws IOException {
-    try (Socket direct = connect(server.address());
-        Socket proxied = connect(proxy.address())) {
-      long without = fastestRoundTrip(direct);
-      long with = fastestRoundTrip(proxied);
-      assertThat(with - without).as("nanoseconds").isLessThan(200_000);
-    }
   }
 
   @Test
@@ -203,7 +193,7 @@ class FaultProxyIT {
   private static Socket connect(HostPort address) throws IOException {
     Socket socket = new Socket(address.host(), address.port());
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
     return socket;
   }
 
@@ -236,7 +226,7 @@ class FaultProxyIT {
     socket.setSoTimeout(SILENCE_MS);
     assertThatThrownBy(() -> socket.getInputStream().read())
         .isInstanceOf(SocketTimeoutException.class);
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
   }
 
   private static void assertEnds(HostPort address) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LocalWritersIT {
   private static final Duration OFTEN = Duration.ofMillis(10);
-  private static final Duration PATIENCE = Duration.ofMillis(300);
+  private static final Duration TIMEOUT = Duration.ofMillis(300);
 
   private final Time time = new SystemTime();
 
@@ -32,7 +32,7 @@ class LocalWritersIT {
   void showTwoNodesThatAcceptWritesAtOnce() throws SQLException {
     LabSpec spec = LabSpec.asynchronous("catalog", directory, "eu-west-1", "us-east-1");
     try (LabCluster cluster = LabCluster.start(spec, time);
-        LocalWriters writers = LocalWriters.start(cluster, OFTEN, PATIENCE, time)) {
+        LocalWriters writers = LocalWriters.start(cluster, OFTEN, TIMEOUT, time)) {
       LabNode old = cluster.nodes().getFirst();
       LabNode other = cluster.nodes().getLast();
       assertThat(cluster.await(() -> !rows(writers, old).isEmpty())).isTrue();
@@ -53,7 +53,7 @@ class LocalWritersIT {
   void getNothingAcknowledgedByASynchronousPrimaryThatIsCutOff() {
     LabSpec spec = LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1");
     try (LabCluster cluster = LabCluster.start(spec, time);
-        LocalWriters writers = LocalWriters.start(cluster, OFTEN, PATIENCE, time)) {
+        LocalWriters writers = LocalWriters.start(cluster, OFTEN, TIMEOUT, time)) {
       LabNode primary = cluster.nodes().getFirst();
       assertThat(cluster.await(() -> !rows(writers, primary).isEmpty())).isTrue();
 

@@ -22,7 +22,7 @@ final class Pooler implements AutoCloseable {
   static final int SESSIONS = 2;
 
   private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final int port = PortAllocator.shared().next();
   private final ChildProcess process;
@@ -63,7 +63,7 @@ final class Pooler implements AutoCloseable {
   }
 
   private void awaitListening() throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
         return;
@@ -88,7 +88,7 @@ final class Pooler implements AutoCloseable {
   @Override
   public void close() {
     process.signal(Signal.TERM);
-    if (!process.awaitExit(PATIENCE)) {
+    if (!process.awaitExit(TIMEOUT)) {
       process.killTree();
     }
   }

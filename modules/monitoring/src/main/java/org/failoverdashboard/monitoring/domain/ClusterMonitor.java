@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
  * where a virtual thread that blocks while holding it is rescheduled last.
  */
 public final class ClusterMonitor {
-  private record Known(ClusterObservations seen, ClusterView view) {}
+  /**
+   * @param validUntilNanos until then, the passage of time cannot change the diagnosis
+   */
+  private record Known(ClusterObservations seen, ClusterView view, long validUntilNanos) {}
 
   /** Older observations are re-evaluated, because they may become stale and lag grows. */
   private static final Duration FRESH = Duration.ofMillis(1_500);
@@ -82,7 +85,7 @@ public final class ClusterMonitor {
         new ClusterObservations(
             cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
     Diagnosis diagnosis = ClusterDiagnoser.diagnose(nothing, time.nanoTime());
-    this.known = new Known(nothing, view(nothing, diagnosis, null));
+    this.known = new Known(nothing, view(nothing, diagnosis, null), time.nanoTime());
   }
 
   /**
@@ -237,9 +240,29 @@ public final class ClusterMonitor {
     return known.seen();
   }
 
+  /** Reuses a diagnosis that is still valid, because many periodic tasks read every cluster. */
   public ClusterObserved current() {
-    ClusterObservations seen = known.seen();
-    return new ClusterObserved(seen, ClusterDiagnoser.diagnose(seen, time.nanoTime()));
+    Known latest = known;
+    long now = time.nanoTime();
+    return new ClusterObserved(
+        latest.seen(),
+        now - latest.validUntilNanos() < 0
+            ? latest.view().diagnosis()
+            : ClusterDiagnoser.diagnose(latest.seen(), now));
+  }
+
+  /**
+   * Without waiting commits, a healthy cluster stays healthy until its primary's probe is stale.
+   */
+  private static long validUntil(ClusterObservations seen, Diagnosis diagnosis, long nowNanos) {
+    if (diagnosis.kind() != Diagnosis.Kind.HEALTHY || seen.successor() != null) {
+      return nowNanos;
+    }
+    return seen.primary()
+        .filter(primary -> !troubled(primary.writes()))
+        .map(NodeObservations::latest)
+        .map(probe -> probe.atNanos() + seen.staleAfter().toNanos())
+        .orElse(nowNanos);
   }
 
   public ClusterView view() {
@@ -261,7 +284,7 @@ public final class ClusterMonitor {
     ClusterObservations seen = SuccessorDetector.withSuccessor(observed, diagnosis.kind(), now);
     ClusterView before = known.view();
     ClusterView view = view(seen, diagnosis, before);
-    known = new Known(seen, view);
+    known = new Known(seen, view, validUntil(seen, diagnosis, now));
     // Timestamp after publishing, so that a reader of the previous view has an earlier time.
     var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
     monitoringListener.observed(new ClusterObserved(seen, diagnosis));

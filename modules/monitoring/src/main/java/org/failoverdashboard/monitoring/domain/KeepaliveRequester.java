@@ -114,17 +114,17 @@ public final class KeepaliveRequester {
     long now = time.nanoTime();
     for (Node standby : WitnessSelector.needingKeepalive(seen, now)) {
       if (mayAsk(standby.id(), now)) {
-        Duration patience = roundTripEstimator.receiverTimeout(seen, standby, now);
+        Duration maxWait = roundTripEstimator.receiverTimeout(seen, standby, now);
         boolean anew = countsAnew(seen, standby);
         standbys.start(
             "ask-" + standby.name(),
             () -> {
               if (anew) {
-                requestKeepalive(seen.cluster().id(), standby, patience, Duration.ZERO);
+                requestKeepalive(seen.cluster().id(), standby, maxWait, Duration.ZERO);
               } else {
                 Duration counted = sinceLastMessage(seen.cluster().id(), standby);
                 requestKeepalive(
-                    seen.cluster().id(), standby, patience.plus(LOOKS_AT_CLOCK), counted);
+                    seen.cluster().id(), standby, maxWait.plus(LOOKS_AT_CLOCK), counted);
               }
             });
       }

@@ -26,10 +26,10 @@ public final class NodeMonitor {
   /** An authenticated connection. */
   public interface Session extends AutoCloseable {
     /** Reads the server's state within the timeout. */
-    ServerState probe(Duration patience) throws NodeException, InterruptedException;
+    ServerState probe(Duration timeout) throws NodeException, InterruptedException;
 
     /** Waits for the given time, and throws as soon as the connection is lost. */
-    void awaitDisconnect(Duration patience) throws NodeException, InterruptedException;
+    void awaitDisconnect(Duration timeout) throws NodeException, InterruptedException;
 
     @Override
     void close();
@@ -74,6 +74,12 @@ public final class NodeMonitor {
     this.policy = policy;
     this.sink = sink;
     this.time = time;
+  }
+
+  /** Whether this monitor would probe in the same way under the other policy. */
+  public boolean hasTimingOf(Policy other) {
+    return policy.probeInterval().equals(other.probeInterval())
+        && policy.silenceLimit().equals(other.silenceLimit());
   }
 
   /** Monitors the node until the thread is interrupted. */

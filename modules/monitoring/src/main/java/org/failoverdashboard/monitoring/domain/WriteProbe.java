@@ -30,7 +30,7 @@ public final class WriteProbe {
      *
      * @return {@link WriteCheck.Refused} if the disk is full; null on timeout
      */
-    WriteCheck.@Nullable Result checkDiskSpace(Node primary, Duration patience)
+    WriteCheck.@Nullable Result checkDiskSpace(Node primary, Duration timeout)
         throws NodeException, InterruptedException;
 
     /** Aborts the connection without waiting for a write in progress. */
@@ -39,7 +39,7 @@ public final class WriteProbe {
 
   /** A write that was sent. */
   public interface Write {
-    boolean endedWithin(Duration patience) throws InterruptedException;
+    boolean endedWithin(Duration timeout) throws InterruptedException;
 
     /**
      * Returns the session's wait event from {@code pg_stat_activity}, or {@link

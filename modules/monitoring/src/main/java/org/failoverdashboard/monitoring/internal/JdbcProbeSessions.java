@@ -78,9 +78,9 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
     }
 
     @Override
-    public ServerState probe(Duration patience) throws NodeException, InterruptedException {
+    public ServerState probe(Duration timeout) throws NodeException, InterruptedException {
       try {
-        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(patience.toMillis()));
+        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
         return probe.read(connection);
       } catch (SQLException failure) {
         throw failed(failure);
@@ -88,11 +88,9 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
     }
 
     @Override
-    public void awaitDisconnect(Duration patience) throws NodeException, InterruptedException {
+    public void awaitDisconnect(Duration timeout) throws NodeException, InterruptedException {
       try {
-        connection
-            .unwrap(PGConnection.class)
-            .getNotifications(Math.toIntExact(patience.toMillis()));
+        connection.unwrap(PGConnection.class).getNotifications(Math.toIntExact(timeout.toMillis()));
       } catch (SQLException failure) {
         throw failed(failure);
       }

@@ -88,10 +88,10 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
   }
 
   @Override
-  public @Nullable Result checkDiskSpace(Node primary, Duration patience)
+  public @Nullable Result checkDiskSpace(Node primary, Duration timeout)
       throws NodeException, InterruptedException {
     Write write = send(ROOM, primary);
-    return write.endedWithin(patience) ? write.result() : null;
+    return write.endedWithin(timeout) ? write.result() : null;
   }
 
   private Write send(String sql, Node primary) throws NodeException, InterruptedException {
@@ -117,10 +117,10 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     connectedTo = primary;
     fresh.setNetworkTimeout(Runnable::run, 0);
     try (Statement statement = fresh.createStatement()) {
-      long patience = policy.writeStallLimit().multipliedBy(2).toMillis();
+      long timeout = policy.writeStallLimit().multipliedBy(2).toMillis();
       statement.execute(
           "set statement_timeout = %d; set work_mem = '64kB'; set temp_tablespaces = ''"
-              .formatted(patience));
+              .formatted(timeout));
     }
     return fresh;
   }
@@ -191,8 +191,8 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     }
 
     @Override
-    public boolean endedWithin(Duration patience) throws InterruptedException {
-      return ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    public boolean endedWithin(Duration timeout) throws InterruptedException {
+      return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

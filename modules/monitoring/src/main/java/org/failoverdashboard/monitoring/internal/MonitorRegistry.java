@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs a monitor for each node in the inventory and provides their latest results. */
 final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private record NodeThread(
-      Node node, Policy policy, NodeMonitor monitor, Thread thread, ConnectionThread connections) {}
+      Node node, NodeMonitor monitor, Thread thread, ConnectionThread connections) {}
 
   private record ConnectionThread(ExitEvidence evidence, Thread thread) {}
 
@@ -65,7 +65,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private final ThreadFactory threads;
   private final String observer;
   private final Time time;
-  private final Map<ClusterId, ClusterMonitor> watches = new ConcurrentHashMap<>();
+  private final Map<ClusterId, ClusterMonitor> monitors = new ConcurrentHashMap<>();
   private final TimelineReader histories;
   private final KeepaliveRequester keepaliveRequester;
   private final ConnectLimiter limiter = new ConnectLimiter();
@@ -104,16 +104,16 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     List<Cluster> clusters = inventory.clusters();
     localCopy |= inventory.isLocalCopy();
     Set<ClusterId> declared = clusters.stream().map(Cluster::id).collect(toSet());
-    watches.forEach((id, watch) -> {
+    monitors.forEach((id, watch) -> {
       if (!declared.contains(id)) {
         watch.close();
-        watches.remove(id);
+        monitors.remove(id);
       }
     });
     Set<NodeId> wanted = new HashSet<>();
     for (Cluster cluster : clusters) {
       ClusterMonitor watch =
-          watches.computeIfAbsent(
+          monitors.computeIfAbsent(
               cluster.id(),
               _ ->
                   new ClusterMonitor(
@@ -127,7 +127,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       tryWrites(watch, cluster);
     }
     for (ClusterId gone : List.copyOf(writing.keySet())) {
-      if (!watches.containsKey(gone)) {
+      if (!monitors.containsKey(gone)) {
         stopWrites(gone);
       }
     }
@@ -144,7 +144,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
    * Re-evaluates every cluster without a new observation, because timeouts expire between probes.
    */
   void reevaluate() {
-    watches.values().forEach(ClusterMonitor::reevaluate);
+    monitors.values().forEach(ClusterMonitor::reevaluate);
   }
 
   /** Exercises all control connections, so that a failover does not wait for a login. */
@@ -159,7 +159,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   /** Skips single-node clusters, which cannot fail over. */
   private List<Node> replaceable() {
-    return watches.values().stream()
+    return monitors.values().stream()
         .map(watch -> watch.observations().cluster().nodes())
         .filter(nodes -> nodes.size() > 1)
         .flatMap(List::stream)
@@ -212,7 +212,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     NodeThread current = running.get(node.id());
     if (current != null
         && current.node().equals(node)
-        && current.policy().equals(cluster.policy())) {
+        && current.monitor().hasTimingOf(cluster.policy())) {
       return;
     }
     JdbcProbeSessions server = new JdbcProbeSessions(node, connector, limiter, probe);
@@ -235,7 +235,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
               server.awaitPermit();
               monitor.run();
             });
-    running.put(node.id(), new NodeThread(node, cluster.policy(), monitor, probing, connections));
+    running.put(node.id(), new NodeThread(node, monitor, probing, connections));
   }
 
   private ConnectionThread probeConnections(
@@ -343,7 +343,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
-    ClusterMonitor watch = watches.get(cluster);
+    ClusterMonitor watch = monitors.get(cluster);
     if (watch != null) {
       watch.recordStreaming(standby, from);
     }
@@ -351,7 +351,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public void recordWriteCheck(ClusterId cluster, NodeId node, @Nullable WriteCheck check) {
-    ClusterMonitor watch = watches.get(cluster);
+    ClusterMonitor watch = monitors.get(cluster);
     if (watch != null) {
       watch.recordWriteCheck(node, check);
     }
@@ -359,7 +359,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
-    ClusterMonitor watch = watches.get(cluster);
+    ClusterMonitor watch = monitors.get(cluster);
     if (watch != null) {
       watch.setFormerPrimaries(nodes);
     }
@@ -368,7 +368,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   @Override
   public void setExternallyManaged(ClusterId cluster, boolean alone) {
     keepaliveRequester.setExternallyManaged(cluster, alone);
-    ClusterMonitor watch = watches.get(cluster);
+    ClusterMonitor watch = monitors.get(cluster);
     if (watch != null) {
       watch.setExternallyManaged(alone);
     }
@@ -379,7 +379,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     long sent = time.nanoTime();
     try {
       ServerState state = control.with(node, timeout, probe::read);
-      ClusterMonitor watch = watches.get(cluster);
+      ClusterMonitor watch = monitors.get(cluster);
       if (watch != null) {
         sink(watch, node).observed(new ProbeResult.Answered(state), sent);
       }
@@ -403,12 +403,12 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public List<ClusterObserved> all() {
-    return watches.values().stream().map(ClusterMonitor::current).toList();
+    return monitors.values().stream().map(ClusterMonitor::current).toList();
   }
 
   @Override
   public Optional<ClusterObserved> cluster(ClusterId id) {
-    return Optional.ofNullable(watches.get(id)).map(ClusterMonitor::current);
+    return Optional.ofNullable(monitors.get(id)).map(ClusterMonitor::current);
   }
 
   @Override
@@ -419,7 +419,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   @Override
   public List<ClusterView> clusters() {
     return inventory.clusters().stream()
-        .map(cluster -> watches.get(cluster.id()))
+        .map(cluster -> monitors.get(cluster.id()))
         .filter(watch -> watch != null)
         .map(ClusterMonitor::view)
         .toList();
@@ -427,7 +427,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public Optional<ClusterView> cluster(String name) {
-    return inventory.cluster(name).map(Cluster::id).map(watches::get).map(ClusterMonitor::view);
+    return inventory.cluster(name).map(Cluster::id).map(monitors::get).map(ClusterMonitor::view);
   }
 
   /**

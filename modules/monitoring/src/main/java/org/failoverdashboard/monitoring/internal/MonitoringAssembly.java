@@ -57,7 +57,7 @@ public final class MonitoringAssembly {
             inventory, connector, connections, monitoringListener, threads, observer, time);
   }
 
-  public MonitoringService watches() {
+  public MonitoringService monitors() {
     return monitorRegistry;
   }
 

@@ -53,7 +53,7 @@ class MonitoringBeans {
   @Produces
   @Singleton
   MonitoringService watching(MonitoringAssembly monitoring) {
-    return monitoring.watches();
+    return monitoring.monitors();
   }
 
   @Produces

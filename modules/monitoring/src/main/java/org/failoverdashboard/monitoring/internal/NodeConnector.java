@@ -96,15 +96,15 @@ final class NodeConnector {
     return configured(connect(node, credentials(node).database(), LONG_TIMEOUT, Map.of()));
   }
 
-  private Connection connect(
-      Node node, String database, Duration patience, Map<String, String> more) throws SQLException {
+  private Connection connect(Node node, String database, Duration timeout, Map<String, String> more)
+      throws SQLException {
     Properties properties = new Properties();
     properties.putAll(inventory.tls().properties());
     Credentials credentials = credentials(node);
     properties.setProperty("user", credentials.user());
     properties.setProperty("password", credentials.password());
     properties.setProperty("connectTimeout", seconds(SHORTEST));
-    properties.setProperty("socketTimeout", seconds(patience));
+    properties.setProperty("socketTimeout", seconds(timeout));
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("ApplicationName", "failover-dashboard");
     properties.setProperty("assumeMinServerVersion", "13");

@@ -108,6 +108,25 @@ class ClusterMonitorTest {
     assertThat(quick.view().successor()).isEqualTo(added.nodes().getFirst().id());
   }
 
+  @Test
+  void reusesHealthyDiagnosisUntilTheProbeIsStale() {
+    ManualTime clock = new ManualTime();
+    ClusterMonitor monitor = new ClusterMonitor(cluster, counting(new AtomicInteger()), clock);
+    monitor.observed(
+        new Observation(
+            cluster.nodes().getFirst().id(),
+            "fra-1",
+            clock.now(),
+            clock.nanoTime(),
+            new ProbeResult.Answered(ServerStates.primary("0/1000"))));
+
+    clock.pass(monitor.observations().staleAfter().minusMillis(1));
+    assertThat(monitor.current().diagnosis()).isSameAs(monitor.view().diagnosis());
+
+    clock.pass(Duration.ofMillis(2));
+    assertThat(monitor.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.UNKNOWN);
+  }
+
   private Observation answeredTwoSecondsAgo() {
     return observation(new ProbeResult.Answered(ServerStates.primary("0/1000")));
   }

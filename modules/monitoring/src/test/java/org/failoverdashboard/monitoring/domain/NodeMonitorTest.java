@@ -117,13 +117,13 @@ class NodeMonitorTest {
     }
     return new NodeMonitor.Session() {
       @Override
-      public ServerState probe(Duration patience) {
+      public ServerState probe(Duration timeout) {
         time.pass(LOOK);
         return ServerStates.primary("0/1000");
       }
 
       @Override
-      public void awaitDisconnect(Duration patience) throws NodeException, InterruptedException {
+      public void awaitDisconnect(Duration timeout) throws NodeException, InterruptedException {
         if (ends.isEmpty()) {
           throw new InterruptedException();
         }

@@ -95,19 +95,19 @@ final class RoundTripEstimatorTest {
   /** The silence limit is half a second. */
   @Test
   void timeoutGrowsWithRoundTripAndDefaultsToOneSecond() {
-    assertThat(patienceOfUs()).isEqualTo(Duration.ofMillis(1_000));
+    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(1_000));
 
     learn(0, Duration.ofMillis(20));
-    assertThat(patienceOfUs()).isEqualTo(Duration.ofMillis(250 + 3 * 20));
+    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(250 + 3 * 20));
 
     learn(1_000, Duration.ofMillis(700));
-    assertThat(patienceOfUs()).isEqualTo(Duration.ofMillis(250 + 3 * 700));
+    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(250 + 3 * 700));
 
     learn(2_000, Duration.ofMillis(4_000));
-    assertThat(patienceOfUs()).isEqualTo(Duration.ofMillis(5_000));
+    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(5_000));
   }
 
-  private Duration patienceOfUs() {
+  private Duration probeTimeoutOfUs() {
     return roundTripEstimator.receiverTimeout(
         observationScenario.seen(),
         observationScenario.seen("us").node(),

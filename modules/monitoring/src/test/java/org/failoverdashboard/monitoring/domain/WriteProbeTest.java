@@ -100,7 +100,7 @@ class WriteProbeTest implements WriteProbe.Connection {
     }
     return new WriteProbe.Write() {
       @Override
-      public boolean endedWithin(Duration patience) {
+      public boolean endedWithin(Duration timeout) {
         return true;
       }
 
@@ -120,7 +120,7 @@ class WriteProbeTest implements WriteProbe.Connection {
   }
 
   @Override
-  public @Nullable Result checkDiskSpace(Node primary, Duration patience) {
+  public @Nullable Result checkDiskSpace(Node primary, Duration timeout) {
     return rooms.isEmpty() ? DONE : rooms.poll().orElse(null);
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal;
 
+import java.util.List;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
@@ -12,6 +13,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 
 /** The inventory of one lab cluster whose first node is the published primary. */
 final class LabInventory extends FixedInventory {
+  private volatile Policy policy;
   private volatile Credentials credentials;
   private volatile ServerTls tls = ServerTls.WHERE_OFFERED;
 
@@ -20,6 +22,16 @@ final class LabInventory extends FixedInventory {
         NodeFixtures.cluster(
             new ClusterId(NodeFixtures.id(lab.name())), lab, policy, lab.nodes().getFirst()));
     this.credentials = lab.observer();
+    this.policy = policy;
+  }
+
+  @Override
+  public List<Cluster> clusters() {
+    return List.of(super.clusters().getFirst().with(policy));
+  }
+
+  void setPolicy(Policy other) {
+    policy = other;
   }
 
   Cluster cluster() {

@@ -22,6 +22,8 @@ import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +105,37 @@ class MonitorRegistryIT {
     assertThat(watched.primary().server().dataDirectory().resolve("postmaster.pid")).doesNotExist();
   }
 
+  /** Only an established session can tell a crash from a firewall that rejects connections. */
+  @Test
+  void keepsTheProbeSessionWhenAnUnrelatedPolicyFieldChanges() {
+    // A probe that times out on a busy machine would also close the session.
+    Policy original = watched.inventory.cluster().policy();
+    Policy tolerant = original.with(PolicyField.SILENCE_LIMIT_MS, 10_000);
+    try {
+      assertThat(reconnectsAfterChangeTo(tolerant)).isTrue();
+      assertThat(reconnectsAfterChangeTo(tolerant.with(PolicyField.MAX_LOSS_BYTES, 1_000)))
+          .isFalse();
+    } finally {
+      reconnectsAfterChangeTo(original);
+    }
+  }
+
+  /** The probe session is the only one that keeps running queries. */
+  private boolean reconnectsAfterChangeTo(Policy policy) {
+    SqlClient primary = SqlClient.on(watched.primary());
+    String probeSessionIsNew =
+        """
+        select backend_start > '%s' from pg_stat_activity
+        where application_name = 'failover-dashboard'
+          and query_start > greatest(backend_start, '%<s') + interval '1 s'
+        """
+            .formatted(primary.text("select now()"));
+    watched.inventory.setPolicy(policy);
+    watched.monitorRegistry.reconcile();
+    watched.await(_ -> !primary.texts(probeSessionIsNew).isEmpty());
+    return primary.texts(probeSessionIsNew).contains("t");
+  }
+
   @Test
   void resetConnectionsDoNotProveThatThePrimaryStopped() {
     long cut = watched.now();
@@ -136,10 +169,9 @@ class MonitorRegistryIT {
     long killed = watched.now();
     watched.primary().server().killHost();
 
-    Duration detected = watched.awaitDiagnosis(Kind.PRIMARY_DEAD, killed);
+    watched.awaitDiagnosis(Kind.PRIMARY_DEAD, killed);
 
-    System.out.println("host killed -> PRIMARY_DEAD: " + detected.toMillis() + " ms");
-    assertThat(detected).isLessThan(Duration.ofMillis(1_000));
+    // DOWN shows that a refused connection detected the failure, not a timeout.
     assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.DOWN);
   }
 

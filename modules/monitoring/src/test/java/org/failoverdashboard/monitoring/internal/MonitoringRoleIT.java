@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MonitoringRoleIT {
   private static final Path SCRIPT = Path.of("../regions/src/main/sql/roles.sql");
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
 
@@ -61,7 +61,7 @@ final class MonitoringRoleIT {
     SqlClient.on(primary).execute("grant failover_watch to watcher");
     SqlClient.on(primary).execute("create role actor login password 'a'");
     SqlClient.on(primary).execute("grant failover_act to actor");
-    long limit = time.nanoTime() + PATIENCE.toNanos();
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!mayAct(standby)) {
       assertThat(time.nanoTime() - limit).isNegative();
     }
@@ -122,7 +122,7 @@ final class MonitoringRoleIT {
                 time)
             .write(inventory.cluster().nodes().get(0));
 
-    assertThat(write.endedWithin(PATIENCE)).isTrue();
+    assertThat(write.endedWithin(TIMEOUT)).isTrue();
     assertThat(write.result()).isInstanceOf(WriteCheck.Accepted.class);
 
     Node asked = inventory.cluster().nodes().get(1);
@@ -202,7 +202,7 @@ final class MonitoringRoleIT {
       SqlClient.on(standby).execute("alter system set " + each);
     }
     SqlClient.on(standby).execute("select pg_reload_conf()");
-    long limit = time.nanoTime() + PATIENCE.toNanos();
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!isolationOf(standby).equals("serializable")) {
       assertThat(time.nanoTime() - limit).isNegative();
     }

@@ -59,7 +59,7 @@ class PausesEndTest {
   private Object told(PauseRequested ordered) {
     log.add(ordered.cluster().name() + " paused=" + ordered.paused());
     if (ordered.cluster().name().equals("silent")) {
-      throw new InventoryConflictException("", "nobody answers");
+      throw new InventoryConflictException("", "no response");
     }
     return ordered;
   }

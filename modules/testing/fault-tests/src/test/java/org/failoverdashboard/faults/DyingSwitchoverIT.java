@@ -11,7 +11,6 @@ import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,10 +91,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ValueSource(booleans = {false, true})
   @Tag("long")
   void killedTogetherWithTheControlDatabaseItIsUndoneByTheOther(boolean recorded) {
-    String noted = "select name from node join node_upstream on node_id = id";
-    lab.await(
-        "it is known what the standbys stream from",
-        () -> lab.standbys().stream().map(LabNode::name).allMatch(lab.room.texts(noted)::contains));
+    lab.awaitStoredUpstreams();
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
       // Until then the heir believes that it leads, and would try to carry the switchover on.

@@ -347,6 +347,14 @@ final class FaultLab implements AutoCloseable {
         () -> writer.latest().filter(row -> row.nanoTime() - now > 0).isPresent());
   }
 
+  /** Waits until the control database holds a {@code primary_conninfo} for each current standby. */
+  void awaitStoredUpstreams() {
+    String stored = "select name from node join node_upstream on node_id = id";
+    await(
+        "the upstreams of all standbys are stored",
+        () -> standbys().stream().map(LabNode::name).allMatch(room.texts(stored)::contains));
+  }
+
   void await(String what, BooleanSupplier condition) {
     long limit = time.nanoTime() + LIMIT.toNanos();
     while (!condition.getAsBoolean()) {

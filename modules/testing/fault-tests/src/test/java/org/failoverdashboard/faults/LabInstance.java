@@ -22,6 +22,8 @@ import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.FailoverAssembly;
+import org.failoverdashboard.failover.internal.FailoverDependencies;
+import org.failoverdashboard.failover.internal.FailoverTask;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -75,12 +77,12 @@ final class LabInstance implements AutoCloseable {
             time);
     this.failover =
         new FailoverAssembly(
-            new FailoverAssembly.FailoverDependencies(
+            new FailoverDependencies(
                 database,
                 (_, _) -> {},
                 control,
                 Optional.empty(),
-                monitoring.watches(),
+                monitoring.monitors(),
                 monitoring.connections(),
                 inventory,
                 (edit, actor) -> inventory.apply((InventoryEdit.Maintenance) edit, actor),
@@ -98,7 +100,7 @@ final class LabInstance implements AutoCloseable {
     this.sharing =
         settings
             .redis()
-            .map(url -> RedisLiveStore.at(url, monitoring.watches(), threads, time))
+            .map(url -> RedisLiveStore.at(url, monitoring.monitors(), threads, time))
             .orElse(null);
   }
 
@@ -111,7 +113,7 @@ final class LabInstance implements AutoCloseable {
         MonitoringAssembly.MonitoringTask.values()) {
       every(monitoringTask.every(), () -> monitoring.perform(monitoringTask));
     }
-    for (FailoverAssembly.FailoverTask failoverTask : FailoverAssembly.FailoverTask.values()) {
+    for (FailoverTask failoverTask : FailoverTask.values()) {
       every(failoverTask.every(), () -> perform(failoverTask));
     }
     return this;
@@ -144,7 +146,7 @@ final class LabInstance implements AutoCloseable {
   /** The same of a primary that need not be published. */
   boolean knowsWhatIsHeld(String cluster, NodeId primary) {
     return monitoring
-        .watches()
+        .monitors()
         .cluster(cluster(cluster).id())
         .flatMap(seen -> seen.observations().node(primary))
         .flatMap(NodeObservations::lastKnown)
@@ -197,9 +199,9 @@ final class LabInstance implements AutoCloseable {
     standsAside = aside;
   }
 
-  private void perform(FailoverAssembly.FailoverTask failoverTask) {
-    if (failoverTask != FailoverAssembly.FailoverTask.LEAD || !standsAside) {
-      failover.perform(failoverTask);
+  private void perform(FailoverTask failoverTask) {
+    if (failoverTask != FailoverTask.LEAD || !standsAside) {
+      failover.runner().perform(failoverTask);
     }
   }
 
@@ -216,12 +218,12 @@ final class LabInstance implements AutoCloseable {
   }
 
   private void observed(ClusterObserved observed) {
-    failover.observed(observed);
+    failover.runner().observed(observed);
   }
 
   private void inventoryChanged() {
     monitoring.inventoryChanged();
-    failover.inventoryChanged();
+    failover.runner().inventoryChanged();
   }
 
   private void share(ClusterView view) {
@@ -250,7 +252,7 @@ final class LabInstance implements AutoCloseable {
   @Override
   public void close() {
     timers.shutdownNow();
-    failover.stop();
+    failover.runner().stop();
     monitoring.stop();
     if (sharing != null) {
       sharing.close();

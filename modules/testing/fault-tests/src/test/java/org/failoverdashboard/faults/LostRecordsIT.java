@@ -54,11 +54,9 @@ class LostRecordsIT extends DedicatedLab {
   /** Nobody else knows that the standbys were cut, nor what they streamed from. */
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "CUT"})
-  void whereTheLeaderIsLostAsWellTheStandbysBearWitnessAgain(Moment lost) {
+  void nextLeaderFailsOverAfterTheDetachRecordsAreLost(Moment lost) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    lab.await(
-        "it is kept what the standbys stream from",
-        () -> lab.room.text("select count(*) from node_upstream").equals("2"));
+    lab.awaitStoredUpstreams();
     try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
 

@@ -93,11 +93,11 @@ final class LostRegionTest {
                             fleet.stage.simulationRun.isolate(
                                 it.name(), fleet.stage.observers()))));
 
-    private final boolean brake;
+    private final boolean breaker;
     private final Consumer<Fleet> happens;
 
-    Trouble(boolean brake, Consumer<Fleet> happens) {
-      this.brake = brake;
+    Trouble(boolean breaker, Consumer<Fleet> happens) {
+      this.breaker = breaker;
       this.happens = happens;
     }
   }
@@ -142,7 +142,7 @@ final class LostRegionTest {
   private static void run(int clusters, String region, Trouble trouble) {
     try (Fleet fleet = new Fleet(clusters, region, DisabledSafeguard.NONE)) {
       trouble.happens.accept(fleet);
-      if (trouble.brake) {
+      if (trouble.breaker) {
         fleet.stage.run(8);
         assertThat(fleet.untouched()).isTrue();
         assertThat(fleet.stage.told("fleet.storm_brake_engaged")).isPositive();

@@ -38,6 +38,6 @@ public class SamplesResource {
           @Nullable String since) {
     return recent
         .since(name, since == null ? Instant.EPOCH : TimestampParser.read("since", since))
-        .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
+        .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
   }
 }

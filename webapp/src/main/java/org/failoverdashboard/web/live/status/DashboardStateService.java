@@ -28,7 +28,7 @@ public class DashboardStateService {
   @Inject private Inventory inventory;
   @Inject private IncidentService incidentService;
   @Inject private EventLog events;
-  @Inject private MonitoringService watches;
+  @Inject private MonitoringService monitors;
   @Inject private DegradedComponents parts;
   @Inject private InstanceStatusService observers;
   @Inject private FaultSimulationService simulationService;
@@ -44,7 +44,7 @@ public class DashboardStateService {
     // First, so that they are of the moment that a snapshot names.
     List<ClusterView> views = live.clusters();
     return new DashboardState(
-        watches.instanceName(),
+        monitors.instanceName(),
         observers.now(),
         views.stream().map(simulationService::applyTo).map(this::status).toList(),
         inventory.regions(),

@@ -27,7 +27,7 @@ import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 public class InstanceStatusService {
   @Inject private InstanceRegistry instanceRegistry;
   @Inject private PeerViews peerViews;
-  @Inject private MonitoringService watches;
+  @Inject private MonitoringService monitors;
   @Inject private Time time;
 
   /** This observer first, the others by name. */
@@ -54,13 +54,13 @@ public class InstanceStatusService {
   private ObserverStatus here(List<RunningInstance> running) {
     Optional<RunningInstance> self = running.stream().filter(RunningInstance::here).findFirst();
     return new ObserverStatus(
-        watches.instanceName(),
+        monitors.instanceName(),
         true,
         self.filter(RunningInstance::leads).isPresent(),
         false,
         self.map(RunningInstance::startedAt).orElse(null),
         0,
-        watches.all().stream().map(this::own).toList());
+        monitors.all().stream().map(this::own).toList());
   }
 
   private static ObserverStatus running(RunningInstance it, List<PeerView> heard) {

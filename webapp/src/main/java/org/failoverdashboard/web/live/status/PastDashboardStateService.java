@@ -27,7 +27,7 @@ public class PastDashboardStateService {
   private static final String FIELD = "as_of";
 
   @Inject private PointInTimeService pointInTimeService;
-  @Inject private MonitoringService watches;
+  @Inject private MonitoringService monitors;
 
   /**
    * @param asOf as it stands in an address
@@ -59,7 +59,7 @@ public class PastDashboardStateService {
 
   private DashboardState picture(PastFleet fleet) {
     return new DashboardState(
-        watches.instanceName(),
+        monitors.instanceName(),
         List.of(),
         fleet.clusters().stream().map(PastDashboardStateService::status).toList(),
         fleet.regions(),

@@ -66,7 +66,7 @@ public class StatusResource {
     return found.orElseThrow(() ->
         new NotFoundException(
             asOf == null
-                ? "No cluster is called " + name + "."
+                ? "There is no cluster called " + name + "."
                 : "No cluster called " + name + " was monitored at " + asOf + "."));
   }
 }

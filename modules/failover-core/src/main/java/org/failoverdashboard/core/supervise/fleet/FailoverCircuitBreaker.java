@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * trips and one when it clears.
  */
 public final class FailoverCircuitBreaker {
-  private final MassFailureDetector brake;
+  private final MassFailureDetector massFailures;
   private final Supplier<List<Region>> regions;
   private final Leadership leadership;
   private final EventEmitter emitter;
@@ -34,13 +34,13 @@ public final class FailoverCircuitBreaker {
    * @param regions of the inventory, each with its failure domain
    */
   public FailoverCircuitBreaker(
-      MassFailureDetector brake,
+      MassFailureDetector massFailures,
       Supplier<List<Region>> regions,
       Leadership leadership,
       EventEmitter emitter,
       Actor observer,
       Time time) {
-    this.brake = brake;
+    this.massFailures = massFailures;
     this.regions = regions;
     this.leadership = leadership;
     this.emitter = emitter;
@@ -49,7 +49,7 @@ public final class FailoverCircuitBreaker {
   }
 
   boolean isTripped() {
-    return brake.isTripped();
+    return massFailures.isTripped();
   }
 
   /**
@@ -58,20 +58,20 @@ public final class FailoverCircuitBreaker {
    * @return the mass failure; null if the breaker has not tripped
    */
   @Nullable MassFailure evaluate(List<ClusterObserved> fleet) {
-    Optional<MassFailure> storm = brake.update(view(fleet), time.nanoTime());
+    Optional<MassFailure> storm = massFailures.update(view(fleet), time.nanoTime());
     emitChange(storm);
     return storm.orElse(null);
   }
 
   /** Returns the mass failure found by the last evaluation, if any. */
   public Optional<MassFailure> massFailure() {
-    return brake.massFailure(time.nanoTime());
+    return massFailures.massFailure(time.nanoTime());
   }
 
   /** Returns the mass failure that losing these nodes would cause, or null. */
   @Nullable MassFailure predict(List<ClusterObserved> fleet, Predicate<Node> lost) {
     long now = time.nanoTime();
-    return brake.predict(view(fleet).without(lost, now), now).orElse(null);
+    return massFailures.predict(view(fleet).without(lost, now), now).orElse(null);
   }
 
   RegionOutageDetector view(List<ClusterObserved> fleet) {
@@ -104,7 +104,7 @@ public final class FailoverCircuitBreaker {
    * @return whether it had tripped
    */
   public boolean reset() {
-    boolean released = brake.release();
+    boolean released = massFailures.release();
     if (released) {
       forget();
     }

@@ -44,14 +44,14 @@ final class FleetViewCache {
     }
   }
 
-  private final MonitoringService watches;
-  private final FailoverCircuitBreaker brake;
+  private final MonitoringService monitors;
+  private final FailoverCircuitBreaker breaker;
   private final Time time;
   private volatile @Nullable CachedFleetView last;
 
-  FleetViewCache(MonitoringService watches, FailoverCircuitBreaker brake, Time time) {
-    this.watches = watches;
-    this.brake = brake;
+  FleetViewCache(MonitoringService monitors, FailoverCircuitBreaker breaker, Time time) {
+    this.monitors = monitors;
+    this.breaker = breaker;
     this.time = time;
   }
 
@@ -59,16 +59,16 @@ final class FleetViewCache {
   CachedFleetView cached() {
     CachedFleetView cachedFleetView = last;
     return cachedFleetView != null && time.nanoTime() - cachedFleetView.untilNanos() < 0
-        ? cachedFleetView.in(brake.massFailure().orElse(null))
+        ? cachedFleetView.in(breaker.massFailure().orElse(null))
         : fresh();
   }
 
   CachedFleetView fresh() {
-    List<ClusterObserved> all = watches.all();
+    List<ClusterObserved> all = monitors.all();
     long suspected =
         all.stream().filter(seen -> seen.diagnosis().kind() == Kind.PRIMARY_SUSPECTED).count();
-    RegionOutageDetector fleet = brake.view(all);
-    MassFailure massFailure = brake.evaluate(all);
+    RegionOutageDetector fleet = breaker.view(all);
+    MassFailure massFailure = breaker.evaluate(all);
     long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
     CachedFleetView cachedFleetView =
         new CachedFleetView(

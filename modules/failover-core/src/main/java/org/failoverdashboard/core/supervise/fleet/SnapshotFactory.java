@@ -45,11 +45,11 @@ public final class SnapshotFactory {
 
   private record NotFenced(String why, int failures, long untilNanos) {}
 
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final ControlDatabase database;
   private final Leadership leadership;
   private final VoteExchange voteExchange;
-  private final FailoverCircuitBreaker brake;
+  private final FailoverCircuitBreaker breaker;
   private final FleetViewCache looks;
   private final Time time;
   private final long startedNanos;
@@ -67,18 +67,18 @@ public final class SnapshotFactory {
   private volatile List<KnownInstance> watchers = List.of();
 
   public SnapshotFactory(
-      MonitoringService watches,
+      MonitoringService monitors,
       ControlDatabase database,
       Leadership leadership,
       Voters voters,
-      FailoverCircuitBreaker brake,
+      FailoverCircuitBreaker breaker,
       Time time) {
-    this.watches = watches;
+    this.monitors = monitors;
     this.database = database;
     this.leadership = leadership;
-    this.voteExchange = new VoteExchange(voters, watches.instanceName(), database, time);
-    this.brake = brake;
-    this.looks = new FleetViewCache(watches, brake, time);
+    this.voteExchange = new VoteExchange(voters, monitors.instanceName(), database, time);
+    this.breaker = breaker;
+    this.looks = new FleetViewCache(monitors, breaker, time);
     this.time = time;
     this.startedNanos = time.nanoTime();
   }
@@ -116,7 +116,7 @@ public final class SnapshotFactory {
 
   /** Returns how long this cluster must wait in the failover queue. */
   public Duration queueDelay(Cluster cluster) {
-    return failoverQueue.tryAdmit(cluster, watches.all(), time.nanoTime());
+    return failoverQueue.tryAdmit(cluster, monitors.all(), time.nanoTime());
   }
 
   /** Frees the cluster's slot in the failover queue. */
@@ -196,7 +196,7 @@ public final class SnapshotFactory {
   /** Returns the nodes whose rejoin command has not yet restarted them as standbys. */
   public Set<NodeId> beingReplaced(ClusterId cluster) {
     List<NodeObservations> seen =
-        watches.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
+        monitors.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
     Set<NodeId> replaced = new HashSet<>(workedOn.keySet());
     seen.stream()
         .filter(node -> startedAsStandbySince(node, workedOn.get(node.node().id())))
@@ -242,7 +242,7 @@ public final class SnapshotFactory {
   /** Returns whether no other instance is running. */
   public boolean isAlone() {
     return watchers.stream()
-        .allMatch(it -> it.silent() || it.name().equals(watches.instanceName()));
+        .allMatch(it -> it.silent() || it.name().equals(monitors.instanceName()));
   }
 
   /** How many have to agree that the primary of this cluster is unusable. */
@@ -305,7 +305,7 @@ public final class SnapshotFactory {
 
   /** Returns the mass failure that losing these nodes would cause, or null. */
   public @Nullable MassFailure predictMassFailure(Predicate<Node> lost) {
-    return brake.predict(watches.all(), lost);
+    return breaker.predict(monitors.all(), lost);
   }
 
   /** Builds a snapshot with the mass failure that losing this primary would cause. */
@@ -330,7 +330,7 @@ public final class SnapshotFactory {
       ClusterObserved seen, Predicate<KnownInstance> survives) {
     Stream<String> running =
         watchers.stream().filter(it -> !it.silent()).filter(survives).map(KnownInstance::name);
-    return Stream.concat(Stream.of(watches.instanceName()), running)
+    return Stream.concat(Stream.of(monitors.instanceName()), running)
         .distinct()
         .map(name -> new InstanceVote(name, seen.diagnosis().kind()))
         .toList();
@@ -358,14 +358,14 @@ public final class SnapshotFactory {
   public void voteOnPromotion(ClusterObserved seen) {
     NodeId promoted = promoting.get(seen.observations().cluster().id());
     if (promoted != null && !promoted.equals(seen.observations().cluster().primary())) {
-      votes(PromotedNodeDiagnoser.diagnose(watches, seen, promoted));
+      votes(PromotedNodeDiagnoser.diagnose(monitors, seen, promoted));
     }
   }
 
   /** Evaluates the fleet only during a failure. */
   private DecisionContext circumstances(ClusterObserved seen, Supplier<CachedFleetView> fleet) {
     CachedFleetView cachedFleetView =
-        seen.diagnosis().kind().primaryLost() || brake.isTripped() ? fleet.get() : null;
+        seen.diagnosis().kind().primaryLost() || breaker.isTripped() ? fleet.get() : null;
     return new DecisionContext(
         leadership.leading(),
         database.status().state() == ControlDatabase.State.READY,

@@ -57,7 +57,7 @@ final class ClusterSwitchoverRunner {
   /** Starts the switchover, or resumes it at the recorded step. */
   void execute(PendingOperation ordered, ClusterSwitchover across, ClusterObserved seen)
       throws InterruptedException {
-    ClusterObserved standby = supervisorContext.watches().cluster(across.to()).orElse(null);
+    ClusterObserved standby = supervisorContext.monitors().cluster(across.to()).orElse(null);
     if (standby == null || !allProbed(seen) || !allProbed(standby)) {
       return; // The operation is retried until it expires.
     }

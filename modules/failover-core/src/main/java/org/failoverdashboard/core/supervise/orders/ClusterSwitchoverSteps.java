@@ -82,7 +82,7 @@ abstract class ClusterSwitchoverSteps {
     this.standby = start.standby();
     this.open = start.open();
     this.token = start.token();
-    Cluster cluster = context.watches().cluster(main).orElseThrow().observations().cluster();
+    Cluster cluster = context.monitors().cluster(main).orElseThrow().observations().cluster();
     this.report = open.report(cluster.name(), cluster.term());
   }
 
@@ -139,7 +139,7 @@ abstract class ClusterSwitchoverSteps {
   }
 
   ClusterObservations seen(ClusterId cluster) {
-    return supervisorContext.watches().cluster(cluster).orElseThrow().observations();
+    return supervisorContext.monitors().cluster(cluster).orElseThrow().observations();
   }
 
   Side mainSide() throws InterruptedException {
@@ -297,7 +297,7 @@ abstract class ClusterSwitchoverSteps {
     supervisorContext.records().intend(ordered, at, token);
     ordered = ordered.at(at);
     if (supervisorContext.time().nanoTime() - before
-        >= supervisorContext.patience().intent().toNanos()) {
+        >= supervisorContext.timeouts().intent().toNanos()) {
       return false;
     }
     var response = supervisorContext.managers().patchConfig(of, leader, config);

@@ -99,7 +99,7 @@ public final class ForwardedOperationRunner {
       return;
     }
     boolean follows =
-        supervisorContext.watches().all().stream()
+        supervisorContext.monitors().all().stream()
             .map(ClusterObserved::observations)
             .filter(other -> !other.cluster().id().equals(seen.cluster().id()))
             .flatMap(other -> other.nodes().stream())
@@ -230,7 +230,7 @@ public final class ForwardedOperationRunner {
       Cluster cluster, Decision decision, ManagerStatus patroni, Begun begun)
       throws InterruptedException {
     if (supervisorContext.time().nanoTime() - begun.nanos()
-        >= supervisorContext.patience().intent().toNanos()) {
+        >= supervisorContext.timeouts().intent().toNanos()) {
       return new ManagerResponse(
           false,
           false,

@@ -100,7 +100,7 @@ public final class RejoinCoordinator {
   private record Attempt(long begunNanos, NodeId primary) {}
 
   private final FailoverRepository failoverRepository;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final Leadership leadership;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
@@ -117,7 +117,7 @@ public final class RejoinCoordinator {
    */
   public RejoinCoordinator(
       FailoverRepository failoverRepository,
-      MonitoringService watches,
+      MonitoringService monitors,
       Leadership leadership,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
@@ -125,7 +125,7 @@ public final class RejoinCoordinator {
       EventEmitter emitter,
       Time time) {
     this.failoverRepository = failoverRepository;
-    this.watches = watches;
+    this.monitors = monitors;
     this.leadership = leadership;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
@@ -140,10 +140,10 @@ public final class RejoinCoordinator {
    */
   public void reconcile() throws FailoverLogException {
     List<ClusterObservations> seen =
-        watches.all().stream().map(ClusterObserved::observations).toList();
+        monitors.all().stream().map(ClusterObserved::observations).toList();
     List<RejoinCandidate> leftovers = failoverRepository.rejoinCandidates();
     seen.forEach(
-        cluster -> watches.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
+        cluster -> monitors.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
     if (!leadership.leading()) {
       return;
     }
@@ -457,7 +457,7 @@ public final class RejoinCoordinator {
   }
 
   private Actor observer() {
-    return Actor.observer(watches.instanceName());
+    return Actor.observer(monitors.instanceName());
   }
 
   private boolean mayBeTouched(Cluster cluster, NodeObservations old) {

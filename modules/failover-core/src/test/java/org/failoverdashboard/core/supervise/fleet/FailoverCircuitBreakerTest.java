@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 
 class FailoverCircuitBreakerTest {
   private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final FailoverCircuitBreaker brake = room.brake();
+  private final FailoverCircuitBreaker breaker = room.breaker();
 
   @Test
   void leaderRecordsATripOnce() {
-    assertThat(requireNonNull(brake.evaluate(failing(0, 1, 2))).failing()).isEqualTo(3);
-    brake.evaluate(failing(0, 1, 2));
+    assertThat(requireNonNull(breaker.evaluate(failing(0, 1, 2))).failing()).isEqualTo(3);
+    breaker.evaluate(failing(0, 1, 2));
 
-    assertThat(brake.isTripped()).isTrue();
+    assertThat(breaker.isTripped()).isTrue();
     DomainEvent told = room.events.getFirst();
     assertThat(room.eventTypes()).containsExactly("fleet.storm_brake_engaged");
     assertThat(told.stream()).isEqualTo("system");
@@ -37,63 +37,63 @@ class FailoverCircuitBreakerTest {
   @Test
   void nonLeaderTripsWithoutAnEvent() {
     room.records.own = 2;
-    assertThat(brake.evaluate(failing(0, 1, 2))).isNotNull();
+    assertThat(breaker.evaluate(failing(0, 1, 2))).isNotNull();
     assertThat(room.events).isEmpty();
 
     room.records.own = 1;
-    brake.evaluate(failing(0, 1, 2));
+    breaker.evaluate(failing(0, 1, 2));
     assertThat(room.eventTypes()).containsExactly("fleet.storm_brake_engaged");
   }
 
   @Test
   void emitsNothingWithoutAMassFailure() {
-    assertThat(brake.evaluate(failing(0, 1))).isNull();
+    assertThat(breaker.evaluate(failing(0, 1))).isNull();
 
-    assertThat(brake.isTripped()).isFalse();
+    assertThat(breaker.isTripped()).isFalse();
     assertThat(room.events).isEmpty();
   }
 
   @Test
   void recordsTheEndOfAMassFailureOnce() {
-    brake.evaluate(failing(0, 1, 2));
+    breaker.evaluate(failing(0, 1, 2));
     for (int looks = 0; looks < 3; looks++) {
       room.advance(Duration.ofMinutes(10));
-      brake.evaluate(failing());
+      breaker.evaluate(failing());
     }
 
-    assertThat(brake.isTripped()).isFalse();
+    assertThat(breaker.isTripped()).isFalse();
     assertThat(room.eventTypes())
         .containsExactly("fleet.storm_brake_engaged", "fleet.storm_brake_ended");
   }
 
   @Test
   void cannotBeReleasedUnlessTripped() {
-    assertThat(brake.releaseEvent(Actor.person("ops"), "it was the switch")).isEmpty();
-    assertThat(brake.reset()).isFalse();
+    assertThat(breaker.releaseEvent(Actor.person("ops"), "it was the switch")).isEmpty();
+    assertThat(breaker.reset()).isFalse();
 
     assertThat(room.events).isEmpty();
   }
 
   @Test
   void remoteReleaseEmitsNoEvent() {
-    brake.evaluate(failing(0, 1, 2));
+    breaker.evaluate(failing(0, 1, 2));
 
-    assertThat(brake.reset()).isTrue();
+    assertThat(breaker.reset()).isTrue();
 
-    assertThat(brake.evaluate(failing(0, 1, 2))).isNull();
+    assertThat(breaker.evaluate(failing(0, 1, 2))).isNull();
     assertThat(room.eventTypes()).containsExactly("fleet.storm_brake_engaged");
   }
 
   @Test
   void tripsAgainAfterAManualRelease() {
-    brake.evaluate(failing(0, 1, 2));
-    assertThat(brake.massFailure().orElseThrow().failing()).isEqualTo(3);
+    breaker.evaluate(failing(0, 1, 2));
+    assertThat(breaker.massFailure().orElseThrow().failing()).isEqualTo(3);
     room.advance(Duration.ofSeconds(2));
-    brake.release(brake.releaseEvent(Actor.person("ops"), "it was the switch").orElseThrow());
+    breaker.release(breaker.releaseEvent(Actor.person("ops"), "it was the switch").orElseThrow());
 
-    assertThat(brake.isTripped()).isFalse();
-    assertThat(brake.massFailure()).isEmpty();
-    assertThat(brake.evaluate(failing(0, 1, 2))).as("those were released").isNull();
+    assertThat(breaker.isTripped()).isFalse();
+    assertThat(breaker.massFailure()).isEmpty();
+    assertThat(breaker.evaluate(failing(0, 1, 2))).as("those were released").isNull();
     DomainEvent released = room.events.getLast();
     assertThat(released.type()).isEqualTo("fleet.storm_brake_released");
     assertThat(released.actor()).isEqualTo(Actor.person("ops"));
@@ -103,8 +103,8 @@ class FailoverCircuitBreakerTest {
         .containsEntry("watched", 6)
         .containsEntry("lasting_ms", 2_000L);
 
-    brake.evaluate(failing());
-    brake.evaluate(failing(0, 1, 2));
+    breaker.evaluate(failing());
+    breaker.evaluate(failing(0, 1, 2));
     assertThat(room.eventTypes()).endsWith("fleet.storm_brake_engaged").hasSize(3);
   }
 

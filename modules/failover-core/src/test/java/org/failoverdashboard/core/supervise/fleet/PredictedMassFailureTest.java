@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that hypothetical failures affect only the circuit breaker's prediction. */
 class PredictedMassFailureTest {
   private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final MassFailureDetector brake =
+  private final MassFailureDetector massFailures =
       new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
   private final SnapshotFactory snapshotFactory = situation();
 
@@ -34,7 +34,7 @@ class PredictedMassFailureTest {
 
     assertThat(snapshotFactory.predictMassFailure(node -> node.region().startsWith("region-")))
         .isNotNull();
-    assertThat(brake.isTripped()).isFalse();
+    assertThat(massFailures.isTripped()).isFalse();
   }
 
   @Test
@@ -42,7 +42,7 @@ class PredictedMassFailureTest {
     room.fleet.addAll(TestFleet.scattered(4).failing(0, 1, 2).seen());
     snapshotFactory.localSnapshot(room.fleet.getFirst());
 
-    assertThat(brake.isTripped()).isTrue();
+    assertThat(massFailures.isTripped()).isTrue();
     assertThat(snapshotFactory.predictMassFailure(node -> false)).isNotNull();
   }
 
@@ -60,7 +60,7 @@ class PredictedMassFailureTest {
     EventEmitter emitter = new EventEmitter(room.events::add, () -> new UUID(2, 2), room);
     Actor here = Actor.observer("here");
     FailoverCircuitBreaker fleet =
-        new FailoverCircuitBreaker(brake, List::of, room.records, emitter, here, room);
+        new FailoverCircuitBreaker(massFailures, List::of, room.records, emitter, here, room);
     return new SnapshotFactory(room, room, room.records, room.records, fleet, room);
   }
 }

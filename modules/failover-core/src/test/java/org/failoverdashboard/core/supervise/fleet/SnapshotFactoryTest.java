@@ -134,30 +134,31 @@ class SnapshotFactoryTest {
 
   @Test
   void snapshotKeepsAMassFailureDespiteAConcurrentRelease() {
-    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-    EventEmitter releasing = new EventEmitter(_ -> brake.release(), () -> new UUID(1, 1), room);
+    MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    EventEmitter releasing =
+        new EventEmitter(_ -> massFailures.release(), () -> new UUID(1, 1), room);
     FailoverCircuitBreaker shared =
         new FailoverCircuitBreaker(
-            brake, List::of, room.records, releasing, Actor.observer("here"), room);
+            massFailures, List::of, room.records, releasing, Actor.observer("here"), room);
     SnapshotFactory racing =
         new SnapshotFactory(room, room, room.records, room.records, shared, room);
     room.seen = TestCluster.dead();
     fleet(Kind.PRIMARY_DEAD, 3, 6);
 
     assertThat(racing.localSnapshot(room.observed()).circumstances().storm()).isNotNull();
-    assertThat(brake.isTripped()).isFalse();
+    assertThat(massFailures.isTripped()).isFalse();
   }
 
   @Test
   void cachedViewReflectsARelease() {
-    FailoverCircuitBreaker brake = room.brake();
+    FailoverCircuitBreaker breaker = room.breaker();
     SnapshotFactory large =
-        new SnapshotFactory(room, room, room.records, room.records, brake, room);
+        new SnapshotFactory(room, room, room.records, room.records, breaker, room);
     room.seen = TestCluster.dead();
     fleet(Kind.PRIMARY_DEAD, 60, 60);
     assertThat(large.cachedSnapshot(room.observed()).circumstances().storm()).isNotNull();
 
-    brake.reset();
+    breaker.reset();
 
     assertThat(large.cachedSnapshot(room.observed()).circumstances().storm()).isNull();
   }

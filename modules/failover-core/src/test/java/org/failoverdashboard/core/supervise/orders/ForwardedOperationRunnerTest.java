@@ -250,7 +250,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   @Test
   void doesNotSendARequestThatPatroniWouldRefuse() throws InterruptedException {
-    says = ManagerStatus.unresponsive("nobody answers");
+    says = ManagerStatus.unresponsive("no response");
 
     order(PendingOperation.Kind.SWITCHOVER);
     order(PendingOperation.Kind.DRILL);

@@ -7,8 +7,8 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 

@@ -18,7 +18,7 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.LostRows;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionService;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.jspecify.annotations.Nullable;
 
 /** Stores lost-transactions reports in the control database, with their rows encrypted. */

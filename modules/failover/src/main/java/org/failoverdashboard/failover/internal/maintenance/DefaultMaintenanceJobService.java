@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.unchecked;
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +24,9 @@ import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
 import org.failoverdashboard.failover.api.MaintenancePlan;
 import org.failoverdashboard.failover.api.NodeVersion;
-import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
 import org.failoverdashboard.failover.internal.maintenance.JobStore.StoredJob;
 import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
+import org.failoverdashboard.failover.internal.repository.ControlSql.IdempotentRequest;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.ServerState;

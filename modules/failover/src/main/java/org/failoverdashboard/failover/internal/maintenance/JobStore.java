@@ -19,11 +19,11 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
-import org.failoverdashboard.failover.internal.ledger.ControlSql.IdempotentRequest;
-import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
+import org.failoverdashboard.failover.internal.repository.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 

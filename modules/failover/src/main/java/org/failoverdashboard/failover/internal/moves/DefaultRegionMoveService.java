@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.moves;
 
 import static java.util.stream.Collectors.joining;
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.unchecked;
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
 
 import java.time.Instant;
 import java.util.Collections;
@@ -62,7 +62,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   private static final int MOST_FORESEEN_AT_ONCE = 64;
 
   private final Inventory inventory;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final ManagerClient managerClient;
@@ -72,7 +72,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
 
   public DefaultRegionMoveService(
       Inventory inventory,
-      MonitoringService watches,
+      MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       ManagerClient managerClient,
@@ -80,7 +80,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
       EventEmitter emitter,
       IdGenerator idGenerator) {
     this.inventory = inventory;
-    this.watches = watches;
+    this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.managerClient = managerClient;
@@ -148,7 +148,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
             Gatherers.mapConcurrent(
                 MOST_FORESEEN_AT_ONCE,
                 home ->
-                    watches
+                    monitors
                         .cluster(home.cluster())
                         .map(seen -> foresee(request, home, seen, closed))))
         .flatMap(Optional::stream)

@@ -69,7 +69,7 @@ public final class RegionMoveExecutor {
   private final RegionMoveStore store;
   private final OperationService operationService;
   private final Inventory inventory;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final Predicate<NodeId> awaitsLogicalSlots;
@@ -80,7 +80,7 @@ public final class RegionMoveExecutor {
       RegionMoveStore store,
       OperationService operationService,
       Inventory inventory,
-      MonitoringService watches,
+      MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       Predicate<NodeId> awaitsLogicalSlots,
@@ -89,7 +89,7 @@ public final class RegionMoveExecutor {
     this.store = store;
     this.operationService = operationService;
     this.inventory = inventory;
-    this.watches = watches;
+    this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.awaitsLogicalSlots = awaitsLogicalSlots;
@@ -170,7 +170,7 @@ public final class RegionMoveExecutor {
                 .flatMap(move -> move.rows().stream())
                 .filter(row -> row.moves() || recovers(row))
                 .flatMap(this::hosts),
-            watches.all().stream()
+            monitors.all().stream()
                 .map(seen -> seen.observations().cluster())
                 .filter(
                     cluster -> cluster.nodes().stream().map(Node::id).anyMatch(copied::contains))
@@ -202,7 +202,7 @@ public final class RegionMoveExecutor {
   }
 
   private Stream<String> hosts(Row row) {
-    return watches.cluster(row.home().cluster()).stream()
+    return monitors.cluster(row.home().cluster()).stream()
         .flatMap(seen -> hosts(seen.observations().cluster()));
   }
 
@@ -217,7 +217,7 @@ public final class RegionMoveExecutor {
         && row.lately()
         && preflightChecks.cached(cluster).findings().stream()
             .noneMatch(found -> found.check().equals("no-rejoin-command"))
-        && watches
+        && monitors
             .cluster(cluster)
             .filter(seen -> seen.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
             .isPresent();
@@ -271,7 +271,7 @@ public final class RegionMoveExecutor {
   }
 
   private boolean couldMove(RegionMove move, Home home) {
-    return watches
+    return monitors
         .cluster(home.cluster())
         .map(seen ->
             moves.switchOver(move.kind(), move.drill(), home, seen, snapshotFactory.closed()))
@@ -281,7 +281,7 @@ public final class RegionMoveExecutor {
 
   /** Returns whether the original primary has caught up, which the switchover requires. */
   private boolean hasCaughtUp(Home home) {
-    return watches
+    return monitors
         .cluster(home.cluster())
         .map(snapshotFactory::snapshot)
         .filter(seen ->

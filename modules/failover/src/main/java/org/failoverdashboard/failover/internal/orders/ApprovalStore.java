@@ -11,8 +11,8 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.unchecked;
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
 
 import java.sql.SQLException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unavailable;
 
 import java.sql.SQLException;
 import java.util.HexFormat;

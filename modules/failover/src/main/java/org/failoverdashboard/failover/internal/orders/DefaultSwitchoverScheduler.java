@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.unchecked;
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -69,7 +69,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
   private final Inventory inventory;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final ManagerClient managerClient;
@@ -102,7 +102,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   public DefaultSwitchoverScheduler(
       Inventory inventory,
-      MonitoringService watches,
+      MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       ManagerClient managerClient,
@@ -115,7 +115,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       Time time,
       Predicate<UUID> begun) {
     this.inventory = inventory;
-    this.watches = watches;
+    this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.managerClient = managerClient;
@@ -300,7 +300,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     if (now - lookedForHomecomings >= HOMECOMINGS.toNanos()) {
       lookedForHomecomings = now;
       for (ClusterObserved seen :
-          homecomings.next(watches.all(), one -> one.observations().cluster().id())) {
+          homecomings.next(monitors.all(), one -> one.observations().cluster().id())) {
         ScheduledFailback home =
             ScheduledFailback.of(
                     seen.observations(), snapshotFactory.closed(), time.now(), time.nanoTime())
@@ -389,7 +389,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     if (managerClient.manages(each.cluster())) {
       return null;
     }
-    return watches
+    return monitors
         .cluster(each.cluster())
         .map(seen ->
             SwitchoverRules.decide(

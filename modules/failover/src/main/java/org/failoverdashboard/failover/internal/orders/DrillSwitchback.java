@@ -5,7 +5,7 @@ import java.util.UUID;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**

@@ -30,17 +30,17 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Computes the decision for an operation as a dry run. */
 public final class OperationPreview implements DefaultOperationService.Preview {
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final ManagerClient managerClient;
 
   public OperationPreview(
-      MonitoringService watches,
+      MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       ManagerClient managerClient) {
-    this.watches = watches;
+    this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.managerClient = managerClient;
@@ -91,7 +91,7 @@ public final class OperationPreview implements DefaultOperationService.Preview {
   }
 
   private ClusterObserved seen(Cluster cluster) {
-    return watches
+    return monitors
         .cluster(cluster.id())
         .orElseThrow(() ->
             new NotInInventoryException("Cluster " + cluster.name() + " is not monitored yet."));

@@ -12,7 +12,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.internal.ledger.PendingOperationStore;
+import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.jspecify.annotations.Nullable;
 
 /** Reads operations with their results. A started operation shares its id with its failover. */

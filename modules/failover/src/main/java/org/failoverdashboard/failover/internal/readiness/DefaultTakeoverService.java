@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unavailable;
 
 import java.sql.SQLException;
 import java.time.Duration;

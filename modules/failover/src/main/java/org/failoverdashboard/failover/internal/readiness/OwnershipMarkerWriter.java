@@ -12,7 +12,7 @@ import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.failover.internal.ledger.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -53,17 +53,17 @@ public final class OwnershipMarkerWriter {
       """;
 
   private final NodeConnections connections;
-  private final JdbcFailoverRepository ledger;
+  private final JdbcFailoverRepository repository;
   private final Leadership leadership;
   private final String observer;
 
   public OwnershipMarkerWriter(
       NodeConnections connections,
-      JdbcFailoverRepository ledger,
+      JdbcFailoverRepository repository,
       Leadership leadership,
       String observer) {
     this.connections = connections;
-    this.ledger = ledger;
+    this.repository = repository;
     this.leadership = leadership;
     this.observer = observer;
   }
@@ -102,7 +102,7 @@ public final class OwnershipMarkerWriter {
   /** The control database may have lost a term that this observer, or a server, still knows. */
   private void remember(Cluster known) {
     try {
-      ledger.restoreTerm(known, leadership.token());
+      repository.restoreTerm(known, leadership.token());
     } catch (FailoverLogException notNow) {
       LOG.log(Level.DEBUG, "term {0} of {1}: {2}", known.term(), known.name(), notNow.reason());
     }

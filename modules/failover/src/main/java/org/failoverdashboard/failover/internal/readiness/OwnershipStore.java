@@ -16,7 +16,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
-import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores and caches the installation id and its cluster ownership records. */

@@ -94,7 +94,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final Map<ClusterId, List<ClientProblem>> checkedProblems = new ConcurrentHashMap<>();
 
   private final ServerInspector inspector;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final Function<ClusterObserved, DecisionSnapshot> situation;
   private final DeploymentFacts deploymentFacts;
   private final Function<ClusterId, OwnershipRecord> titles;
@@ -122,7 +122,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    */
   public ReadinessMonitor(
       NodeConnections connections,
-      MonitoringService watches,
+      MonitoringService monitors,
       Function<ClusterObserved, DecisionSnapshot> situation,
       DeploymentFacts deploymentFacts,
       Function<ClusterId, OwnershipRecord> titles,
@@ -133,8 +133,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       Consumer<ReadinessChanged> listeners,
       ThreadFactory threads,
       Time time) {
-    this.inspector = new ServerInspector(connections, watches, threads, time);
-    this.watches = watches;
+    this.inspector = new ServerInspector(connections, monitors, threads, time);
+    this.monitors = monitors;
     this.situation = situation;
     this.deploymentFacts = deploymentFacts;
     this.titles = titles;
@@ -173,8 +173,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** Starts the checks of the next batch and of new or changed clusters, without waiting. */
   public void checkDueClusters() {
-    List<ClusterObserved> all = watches.all();
-    known.keySet().retainAll(all.stream().map(ReadinessMonitor::id).toList());
+    List<ClusterObserved> all = monitors.all();
+    known.keySet().retainAll(all.stream().map(ReadinessMonitor::id).collect(Collectors.toSet()));
     checkedProblems.keySet().retainAll(known.keySet());
     Map<Boolean, List<ClusterObserved>> alone =
         all.stream().collect(Collectors.partitioningBy(ReadinessMonitor::isAlone));
@@ -255,7 +255,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * after the checks, so that no operation waits for it.
    */
   private boolean alterSystemResultChanged(ClusterObserved looked, Duration maxAge) {
-    ClusterObserved seen = watches.cluster(id(looked)).orElse(looked);
+    ClusterObserved seen = monitors.cluster(id(looked)).orElse(looked);
     boolean calm =
         seen.diagnosis().kind().acceptsWrites()
             && !seen.observations().cluster().paused()
@@ -291,7 +291,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   @Override
   public Optional<Readiness> now(ClusterId cluster) throws InterruptedException {
-    ClusterObserved seen = watches.cluster(cluster).orElse(null);
+    ClusterObserved seen = monitors.cluster(cluster).orElse(null);
     if (seen == null || !isSeen(seen) || isActedOn(seen)) {
       return latest(cluster);
     }
@@ -406,7 +406,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private Known after(
       ClusterObserved seen, OwnershipResolver acts, @Nullable Known before, Readiness now) {
     Cluster cluster = seen.observations().cluster();
-    boolean whole = isHealthy(seen) && isHealthy(watches.cluster(id(seen)).orElse(seen));
+    boolean whole = isHealthy(seen) && isHealthy(monitors.cluster(id(seen)).orElse(seen));
     if (before == null) {
       return new Known(
           cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, now.findings());
@@ -448,7 +448,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     emitter.write(
         cluster.name(),
         "cluster.readiness_changed",
-        Actor.observer(watches.instanceName()),
+        Actor.observer(monitors.instanceName()),
         null,
         reason,
         Map.of("ready", now.ready(), "began", names(began), "ended", names(ended)));

@@ -34,9 +34,9 @@ record ServerCertificate(Instant end, boolean named) {
   private static final int OFFERED = 'S';
 
   /** Empty where the server offers no encryption, or shows no certificate now. */
-  static Optional<ServerCertificate> of(Node node, Duration patience) {
+  static Optional<ServerCertificate> of(Node node, Duration timeout) {
     HostPort address = node.address();
-    int millis = Math.toIntExact(patience.toMillis());
+    int millis = Math.toIntExact(timeout.toMillis());
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(address.host(), address.port()), millis);
       plain.setSoTimeout(millis);

@@ -35,16 +35,16 @@ final class ServerInspector {
   private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
 
   private final NodeConnections connections;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final UnloggedTableFinder unlogged;
   private final AlterSystemCheck settings;
   private final Time time;
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
   ServerInspector(
-      NodeConnections connections, MonitoringService watches, ThreadFactory threads, Time time) {
+      NodeConnections connections, MonitoringService monitors, ThreadFactory threads, Time time) {
     this.connections = connections;
-    this.watches = watches;
+    this.monitors = monitors;
     this.unlogged = new UnloggedTableFinder(connections, threads, time);
     this.settings = new AlterSystemCheck(connections, time);
     this.time = time;
@@ -89,15 +89,15 @@ final class ServerInspector {
 
   /** Uses the latest state, because the node may have failed during the inspection. */
   private boolean isUnavailable(Node node, ClusterObserved seen) {
-    return unavailableNodes(watches.cluster(seen.observations().cluster().id()).orElse(seen))
+    return unavailableNodes(monitors.cluster(seen.observations().cluster().id()).orElse(seen))
         .contains(node.id());
   }
 
-  private ServerInspection inspect(Node node, Duration patience) {
+  private ServerInspection inspect(Node node, Duration timeout) {
     try {
       ServerInspection found =
           connections.withNewConnection(
-              node, patience, session -> ReadinessQueries.ask(session, node));
+              node, timeout, session -> ReadinessQueries.ask(session, node));
       List<Fact> onlyThere = found.inRecovery() ? List.of() : unlogged.of(node);
       return found.and(certificate(node)).and(onlyThere).and(settings.of(node));
     } catch (SQLException refused) {

@@ -55,7 +55,7 @@ public final class FenceMonitor {
   private final CatalogFence fence;
   private final FencedWriteDetector fencedWriteDetector;
   private final WalSenderBlocker walSenderBlocker;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final Leadership leadership;
   private final ParallelExecutor parallelExecutor;
   private final PreflightChecks preflightChecks;
@@ -78,7 +78,7 @@ public final class FenceMonitor {
   public FenceMonitor(
       NodeSql sql,
       WalSenderBlocker walSenderBlocker,
-      MonitoringService watches,
+      MonitoringService monitors,
       Leadership leadership,
       ParallelExecutor parallelExecutor,
       PreflightChecks preflightChecks,
@@ -87,7 +87,7 @@ public final class FenceMonitor {
     this.fence = new CatalogFence(sql);
     this.fencedWriteDetector = new FencedWriteDetector(sql);
     this.walSenderBlocker = walSenderBlocker;
-    this.watches = watches;
+    this.monitors = monitors;
     this.leadership = leadership;
     this.parallelExecutor = parallelExecutor;
     this.preflightChecks = preflightChecks;
@@ -106,7 +106,7 @@ public final class FenceMonitor {
     try {
       Set<NodeId> feedNobody = new HashSet<>();
       Map<Node, Replaced> fenced = new HashMap<>();
-      for (ClusterObserved seen : watches.all()) {
+      for (ClusterObserved seen : monitors.all()) {
         feedNobody.addAll(nodesToBlock(seen.observations()));
         fenced.putAll(fenced(seen.observations()));
       }
@@ -257,7 +257,7 @@ public final class FenceMonitor {
       boolean held = last.held() && (acknowledged == null || !isLately(acknowledged));
       WriteCheck.Fenced check = new WriteCheck.Fenced(held, lately(node));
       if (!check.equals(shown.put(node.id(), check)) || anew) {
-        watches.recordWriteCheck(cluster.id(), node.id(), new WriteCheck(time.nanoTime(), check));
+        monitors.recordWriteCheck(cluster.id(), node.id(), new WriteCheck(time.nanoTime(), check));
       }
     }
   }
@@ -267,11 +267,11 @@ public final class FenceMonitor {
     if (shown.isEmpty()) {
       return;
     }
-    for (ClusterObserved seen : watches.all()) {
+    for (ClusterObserved seen : monitors.all()) {
       Cluster cluster = seen.observations().cluster();
       cluster.nodes().stream()
           .filter(node -> shown.containsKey(node.id()))
-          .forEach(node -> watches.recordWriteCheck(cluster.id(), node.id(), null));
+          .forEach(node -> monitors.recordWriteCheck(cluster.id(), node.id(), null));
     }
     shown.clear();
   }
@@ -341,7 +341,7 @@ public final class FenceMonitor {
     emitter.write(
         cluster.name(),
         type,
-        Actor.observer(watches.instanceName()),
+        Actor.observer(monitors.instanceName()),
         null,
         reason,
         Map.of("node", node.name()));

@@ -195,11 +195,11 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience)
+  public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     ParallelExecutor.Pending<String> insisting = primaryQuiescer.startWriterCheck(standby);
     StandbyPosition standbyPosition =
-        walReceiverControl.detach(standby, patience).checkedAgainst(heldBefore.apply(standby));
+        walReceiverControl.detach(standby, timeout).checkedAgainst(heldBefore.apply(standby));
     PrimaryQuiescer.rejectActiveWriters(insisting.await());
     return standbyPosition;
   }
@@ -211,11 +211,11 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience)
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout)
       throws NodeOperationException, InterruptedException {
     Node standby = cut.node();
     return walReceiverControl
-        .awaitPromotable(standby, patience)
+        .awaitPromotable(standby, timeout)
         .checkedAgainst(heldBefore.apply(standby));
   }
 
@@ -224,14 +224,14 @@ public final class JdbcNodeOperations implements NodeOperations {
    * may have lost the lease.
    */
   @Override
-  public Promoted promote(Node standby, Duration patience)
+  public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (!walReceiverControl.takeSeenWritable(standby)) {
       // It may still be fenced from its time as a primary.
       sql.on(standby, ConfigurationFence::makeWritable);
     }
     Answer answer = sql.on(standby, connection -> promoted(connection, List.of(PROMOTE)));
-    long deadline = time.nanoTime() + patience.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     while (answer.timeline() == 0 && !answer.refused() && time.nanoTime() - deadline < 0) {
       time.sleep(POLL);
       answer = sql.on(standby, connection -> promoted(connection, List.of()));
@@ -245,7 +245,7 @@ public final class JdbcNodeOperations implements NodeOperations {
           "%s is still in recovery %d ms after the promotion request: %s"
               .formatted(
                   standby.name(),
-                  patience.toMillis(),
+                  timeout.toMillis(),
                   sql.on(standby, JdbcNodeOperations::whatItWaitsFor)));
     }
     return new Promoted(answer.timeline(), answer.position());
@@ -287,10 +287,10 @@ public final class JdbcNodeOperations implements NodeOperations {
    * proof (PostgreSQL manual, 26.2.8.4).
    */
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException {
     return sql.on(
-        primary, patience, connection -> standbys ? commit(connection) : write(connection));
+        primary, timeout, connection -> standbys ? commit(connection) : write(connection));
   }
 
   private static WriteDurability commit(Connection connection) throws SQLException {
@@ -318,9 +318,9 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    conninfoEditor.repoint(standby, upstream, primary, after, patience);
+    conninfoEditor.repoint(standby, upstream, primary, after, timeout);
   }
 
   @Override
@@ -368,9 +368,9 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience)
+  public Lsn quiesce(Node primary, long term, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return primaryQuiescer.quiesce(primary, term, patience);
+    return primaryQuiescer.quiesce(primary, term, timeout);
   }
 
   @Override
@@ -379,9 +379,9 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience)
+  public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return primaryQuiescer.catchUp(standby, position, patience);
+    return primaryQuiescer.catchUp(standby, position, timeout);
   }
 
   @Override

@@ -69,9 +69,23 @@ final class ManagedStandbyWriter {
     }
     // A process that was just signaled still shows its previous wait event.
     pause(session);
-    return await(session, APPLIED, "t")
-        ? Optional.of(Lsn.parse(NodeSql.text(session, "select pg_current_wal_flush_lsn()")))
-        : Optional.empty();
+    Optional<Lsn> applied =
+        await(session, APPLIED, "t")
+            ? Optional.of(Lsn.parse(NodeSql.text(session, "select pg_current_wal_flush_lsn()")))
+            : Optional.empty();
+    releaseWaitingCommits(session);
+    return applied;
+  }
+
+  /**
+   * Writes WAL so that the standbys reply. A WAL sender releases commits only on a reply
+   * (PostgreSQL's walsender.c, {@code ProcessStandbyReplyMessage}), and with all clients waiting,
+   * the next one would take up to {@code wal_receiver_status_interval}.
+   */
+  private static void releaseWaitingCommits(Connection session) throws SQLException {
+    NodeSql.execute(session, "set synchronous_commit = local");
+    NodeSql.execute(
+        session, "select pg_logical_emit_message(true, 'failover-dashboard', 'standbys changed')");
   }
 
   /** Also reads the file, which may hold a fence or a user's list that is not loaded yet. */

@@ -245,7 +245,7 @@ public final class PatroniRestClient implements ManagerClient {
       String method,
       String path,
       @Nullable Map<String, @Nullable Object> body,
-      Duration patience)
+      Duration timeout)
       throws InterruptedException {
     Optional<PatroniApi> api;
     try {
@@ -271,7 +271,7 @@ public final class PatroniRestClient implements ManagerClient {
         silent.add(node.name() + ": " + still);
         continue;
       }
-      CallResult callResult = send(api.get(), node, method, path, body, patience);
+      CallResult callResult = send(api.get(), node, method, path, body, timeout);
       if (!(callResult instanceof NoResponse(boolean sent, String why))) {
         return callResult;
       }
@@ -302,7 +302,7 @@ public final class PatroniRestClient implements ManagerClient {
       String method,
       String path,
       @Nullable Map<String, @Nullable Object> body,
-      Duration patience)
+      Duration timeout)
       throws InterruptedException {
     Optional<String> refused = ForbiddenAddresses.refusal(node.address().host());
     if (refused.isPresent()) {
@@ -320,7 +320,7 @@ public final class PatroniRestClient implements ManagerClient {
     try {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(api.of(node, path))
-              .timeout(patience)
+              .timeout(timeout)
               .method(
                   method,
                   body == null
@@ -348,7 +348,7 @@ public final class PatroniRestClient implements ManagerClient {
               + "; check that Patroni uses TLS and that its CA is in FAILOVER_NODES_CA_FILE"
               + hint);
     } catch (HttpTimeoutException slow) {
-      return new NoResponse(true, "no response within " + patience.toSeconds() + " s");
+      return new NoResponse(true, "no response within " + timeout.toSeconds() + " s");
     } catch (IOException broken) {
       return new NoResponse(true, "the connection failed: " + broken.getMessage() + hint);
     }

@@ -194,7 +194,7 @@ final class PrimaryConninfoEditor {
    * Repoints a standby. Sessions that block its replay are terminated only if the new primary's
    * commits wait for it.
    */
-  void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+  void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException {
     String towards = towards(upstream, standby, primary);
     String slot = sql.on(standby, connection -> setUpstream(connection, towards));
@@ -202,7 +202,7 @@ final class PrimaryConninfoEditor {
     if (!slot.isEmpty()) {
       ensureSlot(standby, slot, primary);
     }
-    long deadline = time.nanoTime() + patience.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     String helping = END_RETRY_WAIT;
     while (time.nanoTime() - deadline < 0) {
       String help = helping;
@@ -223,7 +223,7 @@ final class PrimaryConninfoEditor {
       time.sleep(ASK_AGAIN);
     }
     throw new NodeOperationException(
-        false, standby.name() + " does not stream after " + patience.toMillis() + " ms");
+        false, standby.name() + " does not stream after " + timeout.toMillis() + " ms");
   }
 
   /** Whether a commit there waits, and this standby could confirm it. */

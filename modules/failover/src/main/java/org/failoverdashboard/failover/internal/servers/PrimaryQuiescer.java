@@ -179,7 +179,7 @@ final class PrimaryQuiescer {
    * which a busy checkpoint delays (PostgreSQL's syncrep.c, SyncRepUpdateSyncStandbysDefined). A
    * test commit must therefore be seen waiting first.
    */
-  Lsn quiesce(Node primary, long term, Duration patience)
+  Lsn quiesce(Node primary, long term, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (isStillQuiet(primary, term)) {
       return end(primary, term, COMMIT);
@@ -200,7 +200,7 @@ final class PrimaryQuiescer {
     boolean quiet = false;
     boolean waits = !raising || !(names.isEmpty() || FencingStandbyNames.isFencingValue(names));
     Duration wait = CommitProbe.SHORTEST_WAIT;
-    long deadline = time.nanoTime() + patience.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     while (time.nanoTime() - deadline < 0) {
       List<String> next = first;
       // Sessions that start after the reload have the new settings.
@@ -228,7 +228,7 @@ final class PrimaryQuiescer {
         false,
         primary.name()
             + " still has sessions, or acknowledges commits, after "
-            + patience.toMillis()
+            + timeout.toMillis()
             + " ms");
   }
 
@@ -305,10 +305,10 @@ final class PrimaryQuiescer {
   }
 
   /** Waits for the position or the timeout, and returns the standby's flush position. */
-  Lsn catchUp(Node standby, Lsn position, Duration patience)
+  Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
     String wait = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
-    long deadline = time.nanoTime() + patience.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     Lsn held = sql.on(standby, connection -> held(connection, wait));
     while (held.compareTo(position) < 0 && time.nanoTime() - deadline < 0) {
       time.sleep(POLL);

@@ -49,7 +49,7 @@ public final class ReplicationSlotReconciler {
   private final SlotAccess slots;
   private final NodeSettingStore names;
   private final NodeSettingStore upstreams;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final Leadership leadership;
   private final ParallelExecutor parallelExecutor;
   private final PreflightChecks preflightChecks;
@@ -64,7 +64,7 @@ public final class ReplicationSlotReconciler {
       SlotAccess slots,
       NodeSettingStore names,
       NodeSettingStore upstreams,
-      MonitoringService watches,
+      MonitoringService monitors,
       Leadership leadership,
       ParallelExecutor parallelExecutor,
       PreflightChecks preflightChecks,
@@ -72,7 +72,7 @@ public final class ReplicationSlotReconciler {
     this.slots = slots;
     this.names = names;
     this.upstreams = upstreams;
-    this.watches = watches;
+    this.monitors = monitors;
     this.leadership = leadership;
     this.parallelExecutor = parallelExecutor;
     this.preflightChecks = preflightChecks;
@@ -89,7 +89,7 @@ public final class ReplicationSlotReconciler {
     }
     Map<NodeId, String> known = names.read();
     try {
-      for (ClusterObserved seen : watches.all()) {
+      for (ClusterObserved seen : monitors.all()) {
         if (takesWrites(seen) && mayBeTouched(seen.observations().cluster())) {
           reconcile(seen.observations().cluster(), known, feeding);
         }
@@ -123,7 +123,7 @@ public final class ReplicationSlotReconciler {
   private void reconcile(Cluster cluster, Map<NodeId, String> known, Map<NodeId, String> feeding)
       throws SQLException, InterruptedException {
     List<Node> answering =
-        watches.cluster(cluster.id()).stream()
+        monitors.cluster(cluster.id()).stream()
             .flatMap(seen -> seen.observations().nodes().stream())
             .filter(node -> node.current().isPresent())
             .map(node -> node.node())
@@ -208,7 +208,7 @@ public final class ReplicationSlotReconciler {
     emitter.write(
         cluster.name(),
         type,
-        Actor.observer(watches.instanceName()),
+        Actor.observer(monitors.instanceName()),
         null,
         "slot " + task.slot() + " of " + task.on().name() + ": " + reason,
         Map.of("node", task.on().name(), "slot", task.slot()));

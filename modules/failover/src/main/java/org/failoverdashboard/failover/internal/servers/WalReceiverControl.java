@@ -150,17 +150,17 @@ final class WalReceiverControl {
    * Detaches a standby, normally in one round trip. Waits for the replay of local WAL, but not for
    * a paused standby or a long apply delay, whose receiver keeps running.
    */
-  StandbyPosition detach(Node standby, Duration patience)
+  StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     DetachStatus detachStatus =
         sql.on(
             standby,
             connection ->
                 read(connection, PrimaryConninfoEditor.upstreamIs(connection, ""), RELOAD));
-    long deadline = time.nanoTime() + patience.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     while (!detachStatus.settled()
         && !detachStatus.paused()
-        && detachStatus.sleeps().compareTo(patience) < 0
+        && detachStatus.sleeps().compareTo(timeout) < 0
         && time.nanoTime() - deadline < 0) {
       time.sleep(POLL);
       detachStatus = sql.on(standby, WalReceiverControl::read);
@@ -174,7 +174,7 @@ final class WalReceiverControl {
           false,
           standby.name()
               + " still receives WAL"
-              + (why == null ? " after " + patience.toMillis() + " ms" : ": " + why));
+              + (why == null ? " after " + timeout.toMillis() + " ms" : ": " + why));
     }
     if (detachStatus.writable()) {
       seenWritable.add(standby.id());
@@ -271,9 +271,9 @@ final class WalReceiverControl {
   }
 
   /** Does not reload, because that would repeat the archive requests. */
-  StandbyPosition awaitPromotable(Node standby, Duration patience)
+  StandbyPosition awaitPromotable(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    long deadline = time.nanoTime() + patience.toNanos();
+    long deadline = time.nanoTime() + timeout.toNanos();
     DetachStatus detachStatus = sql.on(standby, WalReceiverControl::read);
     while (detachStatus.recovery().heldUpBy() != null && time.nanoTime() - deadline < 0) {
       time.sleep(POLL);

@@ -205,14 +205,15 @@ abstract class MovedClusters extends ThreeClusters {
     EventEmitter emitter = new EventEmitter(event -> {}, ids, new SystemTime());
     Inventory inventory = new Known();
     FakeLeaderInstance watching = () -> IntStream.rangeClosed(1, 3).mapToObj(this::seen).toList();
-    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     SnapshotFactory snapshotFactory =
         new SnapshotFactory(
             watching,
             new ReadyDatabase(),
             watching,
             new JdbcVoteStore(database, "here"),
-            new FailoverCircuitBreaker(brake, inventory::regions, watching, emitter, ANN, time),
+            new FailoverCircuitBreaker(
+                massFailures, inventory::regions, watching, emitter, ANN, time),
             time);
     DefaultOperationService orders =
         new DefaultOperationService(

@@ -108,28 +108,28 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   @Test
   void retriesARefusalWithinTheWindow() throws SQLException, FailoverLogException {
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
-    appointments.reconcile();
-    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
+    scheduler.reconcile();
+    assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     lease.renew();
-    ledger()
+    repository()
         .recordResult(
-            ledger().pendingOperations().getFirst(),
+            repository().pendingOperations().getFirst(),
             decision(DecisionOutcome.REFUSE),
             lease.token());
 
-    appointments.reconcile();
-    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
-    assertThat(ledger().pendingOperations()).as("not every second").isEmpty();
+    scheduler.reconcile();
+    assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
+    assertThat(repository().pendingOperations()).as("not every second").isEmpty();
 
     time.passed = time.passed.plusSeconds(30);
-    appointments.reconcile();
-    UUID again = ledger().pendingOperations().getFirst().id();
-    assertThat(appointments.find(id).orElseThrow().operation()).isEqualTo(again);
+    scheduler.reconcile();
+    UUID again = repository().pendingOperations().getFirst().id();
+    assertThat(scheduler.find(id).orElseThrow().operation()).isEqualTo(again);
     complete(claim(again));
-    appointments.reconcile();
-    assertThat(state(appointments, id))
+    scheduler.reconcile();
+    assertThat(state(scheduler, id))
         .as("carried out once")
         .isEqualTo(ScheduledSwitchover.State.KEPT);
   }
@@ -138,55 +138,55 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
       throws SQLException, FailoverLogException {
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
-    appointments.reconcile();
-    begun.add(ledger().pendingOperations().getFirst().id());
+    scheduler.reconcile();
+    begun.add(repository().pendingOperations().getFirst().id());
     control.execute(
         "delete from operation", "update appointment set ended_at = null, ended_as = null");
     lease.renew();
 
-    appointments.reconcile();
+    scheduler.reconcile();
 
-    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
+    assertThat(repository().pendingOperations()).isEmpty();
   }
 
   @Test
   void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, FailoverLogException {
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
-    appointments.reconcile();
-    ledger()
+    scheduler.reconcile();
+    repository()
         .recordResult(
-            ledger().pendingOperations().getFirst(),
+            repository().pendingOperations().getFirst(),
             decision(DecisionOutcome.REFUSE),
             lease.token());
     control.execute("update appointment set ends_at = clock_timestamp() + interval '50 s'");
 
-    appointments.reconcile();
+    scheduler.reconcile();
 
-    assertThat(appointments.find(id).orElseThrow().outcome())
+    assertThat(scheduler.find(id).orElseThrow().outcome())
         .isEqualTo("its window has ended: because");
   }
 
   @Test
   void cancelsAfterARollback() throws SQLException, FailoverLogException {
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
-    appointments.reconcile();
+    scheduler.reconcile();
     lease.renew();
-    FailoverClaim claim = claim(ledger().pendingOperations().getFirst().id());
-    appointments.reconcile();
-    assertThat(state(appointments, id)).as("under way").isEqualTo(ScheduledSwitchover.State.KEPT);
-    ledger().abandoned(claim, "heir did not catch up");
+    FailoverClaim claim = claim(repository().pendingOperations().getFirst().id());
+    scheduler.reconcile();
+    assertThat(state(scheduler, id)).as("under way").isEqualTo(ScheduledSwitchover.State.KEPT);
+    repository().abandoned(claim, "heir did not catch up");
     lease.renew();
 
-    appointments.reconcile();
-    appointments.reconcile();
+    scheduler.reconcile();
+    scheduler.reconcile();
 
     String why = "it started and was rolled back: heir did not catch up";
-    assertThat(appointments.find(id).orElseThrow())
+    assertThat(scheduler.find(id).orElseThrow())
         .returns(ScheduledSwitchover.State.CALLED_OFF, ScheduledSwitchover::state)
         .returns(why, ScheduledSwitchover::outcome);
     assertThat(events)
@@ -197,39 +197,39 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   @Test
   void retriesAnExpiredOperationUntilTheWindowEnds() throws SQLException {
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> true);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
-    appointments.reconcile();
+    scheduler.reconcile();
     String expire = "update operation set expires_at = clock_timestamp() - interval '11 s'";
     control.execute(expire);
     lease.renew();
-    appointments.reconcile();
-    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
+    scheduler.reconcile();
+    assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
 
     time.passed = time.passed.plusSeconds(30);
     lease.renew();
-    appointments.reconcile();
-    assertThat(state(appointments, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
+    scheduler.reconcile();
+    assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     control.execute(expire, "update appointment set ends_at = clock_timestamp() - interval '1 s'");
     lease.renew();
-    appointments.reconcile();
+    scheduler.reconcile();
 
-    assertThat(appointments.find(id).orElseThrow().outcome())
+    assertThat(scheduler.find(id).orElseThrow().outcome())
         .isEqualTo("its window has ended: no leader instance started it");
   }
 
   @Test
   void cancelsWhenTheRequesterLosesPermission() throws SQLException {
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> false);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
     UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
     String why = "admin scheduled it, but no longer has permission to switch over orders";
 
-    appointments.reconcile();
-    assertThat(appointments.find(id).orElseThrow().obstacle()).isEqualTo(why);
+    scheduler.reconcile();
+    assertThat(scheduler.find(id).orElseThrow().obstacle()).isEqualTo(why);
 
     time.passed = time.passed.plus(ScheduleDecision.PERMISSION_GRACE);
-    appointments.reconcile();
-    assertThat(appointments.find(id).orElseThrow().outcome()).isEqualTo(why);
+    scheduler.reconcile();
+    assertThat(scheduler.find(id).orElseThrow().outcome()).isEqualTo(why);
     assertThat(orders().page(null, 10)).isEmpty();
   }
 
@@ -269,29 +269,29 @@ class AppointmentsIT extends LeaderClusterFixture {
             new ClusterObserved(
                 new ClusterObservations(away, List.of(NodeObservations.none(old), streams)),
                 new Diagnosis(Diagnosis.Kind.HEALTHY, old.id(), "as the test says")));
-    DefaultSwitchoverScheduler appointments = appointments((_, _) -> false);
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
     time.passed = time.passed.plusMinutes(11);
 
-    lookAtAll(appointments);
-    assertThat(appointments.all()).as("it could not go now").isEmpty();
+    lookAtAll(scheduler);
+    assertThat(scheduler.all()).as("it could not go now").isEmpty();
 
     foreseen = DecisionOutcome.SWITCH_OVER;
-    lookAtAll(appointments);
-    ScheduledSwitchover set = appointments.all().getFirst();
+    lookAtAll(scheduler);
+    ScheduledSwitchover set = scheduler.all().getFirst();
     assertThat(set.orderedBy()).isEqualTo(Actor.rule("home"));
     assertThat(set.target()).isEqualTo("heir");
 
-    appointments.cancel(set.id(), ADMIN, "not tonight");
-    lookAtAll(appointments);
-    assertThat(appointments.all()).extracting(ScheduledSwitchover::id).containsExactly(set.id());
+    scheduler.cancel(set.id(), ADMIN, "not tonight");
+    lookAtAll(scheduler);
+    assertThat(scheduler.all()).extracting(ScheduledSwitchover::id).containsExactly(set.id());
   }
 
   /** Each cluster has its turn within ten minutes. */
-  private void lookAtAll(DefaultSwitchoverScheduler appointments) throws SQLException {
+  private void lookAtAll(DefaultSwitchoverScheduler scheduler) throws SQLException {
     for (int turn = 0; turn < 20; turn++) {
       time.passed = time.passed.plusSeconds(30);
       lease.renew();
-      appointments.reconcile();
+      scheduler.reconcile();
     }
   }
 
@@ -301,16 +301,16 @@ class AppointmentsIT extends LeaderClusterFixture {
     return hour < 12 ? "18:01-18:00" : "06:01-06:00";
   }
 
-  private static ScheduledSwitchover.State state(DefaultSwitchoverScheduler appointments, UUID id) {
-    return appointments.find(id).orElseThrow().state();
+  private static ScheduledSwitchover.State state(DefaultSwitchoverScheduler scheduler, UUID id) {
+    return scheduler.find(id).orElseThrow().state();
   }
 
-  private DefaultSwitchoverScheduler appointments(SwitchoverPermission switchoverPermission) {
+  private DefaultSwitchoverScheduler scheduler(SwitchoverPermission switchoverPermission) {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
     FakeLeaderInstance nobody = () -> watched;
-    MassFailureDetector brake = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     return new DefaultSwitchoverScheduler(
         new FixedInventory(known()),
         nobody,
@@ -319,7 +319,7 @@ class AppointmentsIT extends LeaderClusterFixture {
             new ReadyDatabase(),
             lease,
             new JdbcVoteStore(database, "here"),
-            new FailoverCircuitBreaker(brake, List::of, lease, emitter, ADMIN, time),
+            new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time),
             time),
         PreflightChecks.NONE,
         ManagerClient.NONE,

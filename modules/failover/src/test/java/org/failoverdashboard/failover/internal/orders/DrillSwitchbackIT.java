@@ -15,7 +15,7 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
-import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -25,16 +25,16 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   void switchesBackOnceWhenTheFormerPrimaryStreams() throws SQLException, FailoverLogException {
     UUID there = drill();
     drills().submitDue(Set.of());
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
 
     control.execute("update failover set rejoined_at = clock_timestamp()");
     lease.renew();
     drills().submitDue(Set.of(old.id()));
-    assertThat(ledger().pendingOperations()).as("while its slots are copied").isEmpty();
+    assertThat(repository().pendingOperations()).as("while its slots are copied").isEmpty();
     drills().submitDue(Set.of());
     drills().submitDue(Set.of());
 
-    PendingOperation back = ledger().pendingOperations().getFirst();
+    PendingOperation back = repository().pendingOperations().getFirst();
     assertThat(back.kind()).isEqualTo(PendingOperation.Kind.DRILL);
     assertThat(back.target()).isEqualTo(old.id());
     assertThat(back.lifts()).containsExactly("logical-slot-loss");
@@ -56,12 +56,12 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
         "update failover set rejoined_at = clock_timestamp(), ended_at = ended_at - interval '11"
             + " min'");
     drills().submitDue(Set.of());
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
 
     control.execute("update failover set ended_at = clock_timestamp()");
     control.execute("update lease set token = token + 1");
     drills().submitDue(Set.of());
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
 
     control.execute("update lease set token = token - 1");
     UUID other = orders().submit(switchover("heir", "another"), ADMIN, null);
@@ -70,7 +70,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
             + other
             + "'");
     drills().submitDue(Set.of());
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
   }
 
   /** Its way back is ordered under another key of the same kind. */
@@ -86,11 +86,11 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     control.execute("update failover set rejoined_at = clock_timestamp()");
 
     drills().submitDue(Set.of());
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
 
     control.execute("update region_move set drill = false");
     drills().submitDue(Set.of());
-    assertThat(ledger().pendingOperations()).as("by this alone").hasSize(1);
+    assertThat(repository().pendingOperations()).as("by this alone").hasSize(1);
   }
 
   private UUID drill() throws FailoverLogException {

@@ -38,7 +38,7 @@ class OperationsIT extends LeaderClusterFixture {
     UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
-    PendingOperation waiting = ledger().pendingOperations().getFirst();
+    PendingOperation waiting = repository().pendingOperations().getFirst();
     assertThat(waiting)
         .isEqualTo(
             new PendingOperation(
@@ -51,16 +51,16 @@ class OperationsIT extends LeaderClusterFixture {
                 "maintenance"));
 
     FailoverClaim claim = claim(id);
-    ledger().recordIntent(claim, Map.of(FailoverStep.QUIESCE, List.of(old)));
+    repository().recordIntent(claim, Map.of(FailoverStep.QUIESCE, List.of(old)));
 
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
     assertThat(claim.target()).isEqualTo(heir.id());
-    assertThat(ledger().running(lease.token())).containsExactly(claim);
+    assertThat(repository().running(lease.token())).containsExactly(claim);
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).steps()).extracting(Operation.Step::step).containsExactly("QUIESCE");
 
-    ledger().publish(claim, heir, true);
-    ledger().completed(claim);
+    repository().publish(claim, heir, true);
+    repository().completed(claim);
 
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
     assertThat(operation(id).newPrimary()).isEqualTo("heir");
@@ -135,7 +135,7 @@ class OperationsIT extends LeaderClusterFixture {
   void abandonedOperationHasAReason() throws FailoverLogException {
     UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
-    ledger().abandoned(claim(id), "it did not catch up");
+    repository().abandoned(claim(id), "it did not catch up");
 
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     assertThat(operation(id).outcome()).isEqualTo("it did not catch up");
@@ -147,16 +147,16 @@ class OperationsIT extends LeaderClusterFixture {
     complete(claim(id));
 
     assertThatThrownBy(() -> claim(id)).isInstanceOf(FailoverLogException.class);
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
   }
 
   @Test
   void refusedOperationCannotStart() throws FailoverLogException {
     UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
 
-    ledger()
+    repository()
         .recordResult(
-            ledger().pendingOperations().getFirst(),
+            repository().pendingOperations().getFirst(),
             decision(DecisionOutcome.REFUSE),
             lease.token());
 
@@ -169,20 +169,20 @@ class OperationsIT extends LeaderClusterFixture {
   @Test
   void handsAnOperationToPatroniOnce() throws SQLException, FailoverLogException {
     UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
-    PendingOperation ordered = ledger().pendingOperations().getFirst();
+    PendingOperation ordered = repository().pendingOperations().getFirst();
     UUID incident = new UUID(0, 8);
 
     Instant expires = operation(id).expiresAt();
 
-    ledger().handToPatroni(ordered, incident, lease.token());
+    repository().handToPatroni(ordered, incident, lease.token());
 
     assertThat(operation(id).expiresAt())
         .as("the release before would offer it for longer")
         .isEqualTo(expires);
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).incident()).isEqualTo(incident);
-    assertThatThrownBy(() -> ledger().handToPatroni(ordered, incident, lease.token()))
+    assertThatThrownBy(() -> repository().handToPatroni(ordered, incident, lease.token()))
         .isInstanceOf(FailoverLogException.class);
     assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
@@ -196,7 +196,7 @@ class OperationsIT extends LeaderClusterFixture {
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     assertThat(operation(id).outcome()).contains("check which node is the primary");
 
-    ledger().recordResult(ordered, decision(DecisionOutcome.SWITCH_OVER), lease.token());
+    repository().recordResult(ordered, decision(DecisionOutcome.SWITCH_OVER), lease.token());
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
     assertThat(operation(id).outcome()).isEqualTo("because");
   }
@@ -212,23 +212,23 @@ class OperationsIT extends LeaderClusterFixture {
     control.execute(
         "update operation set handed_over_at = clock_timestamp(), successor = '%s'"
             .formatted(west.value()));
-    PendingOperation waiting = ledger().pendingOperations().getFirst();
+    PendingOperation waiting = repository().pendingOperations().getFirst();
     assertThat(waiting.across()).isEqualTo(new ClusterSwitchover(west, null));
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(operation(id).target()).isEqualTo("west");
 
     PatroniStandbyConfig before = new PatroniStandbyConfig("vip", "5432", null);
     Begun aimed = new Begun(ClusterSwitchover.Step.AIMED, new UUID(0, 8), old.id(), before);
-    ledger().intend(waiting, aimed, lease.token());
+    repository().intend(waiting, aimed, lease.token());
     control.execute("update cluster set paused = true");
-    PendingOperation running = ledger().pendingOperations().getFirst();
+    PendingOperation running = repository().pendingOperations().getFirst();
     assertThat(running.across()).isEqualTo(new ClusterSwitchover(west, aimed));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).incident()).isEqualTo(aimed.incident());
 
     Begun promoted = new Begun(ClusterSwitchover.Step.PROMOTED, aimed.incident(), old.id(), before);
-    ledger().intend(running, promoted, lease.token());
-    assertThatThrownBy(() -> ledger().intend(running, aimed, lease.token()))
+    repository().intend(running, promoted, lease.token());
+    assertThatThrownBy(() -> repository().intend(running, aimed, lease.token()))
         .isInstanceOf(FailoverLogException.class);
     assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
@@ -240,11 +240,11 @@ class OperationsIT extends LeaderClusterFixture {
         .hasMessageContaining("takes part in a switchover between clusters");
 
     control.execute("update operation set expires_at = clock_timestamp()");
-    PendingOperation late = ledger().pendingOperations().getFirst();
+    PendingOperation late = repository().pendingOperations().getFirst();
     assertThat(late.across()).isEqualTo(new ClusterSwitchover(west, promoted, true));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
-    ledger().recordResult(late, decision(DecisionOutcome.NOTHING), lease.token());
-    assertThat(ledger().pendingOperations()).isEmpty();
+    repository().recordResult(late, decision(DecisionOutcome.NOTHING), lease.token());
+    assertThat(repository().pendingOperations()).isEmpty();
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     control.execute("delete from cluster where name = 'west'");
     assertThat(operation(id).target()).isNull();
@@ -253,15 +253,15 @@ class OperationsIT extends LeaderClusterFixture {
   @Test
   void doesNotHandOverWhenExpiredOrPaused() throws SQLException, FailoverLogException {
     orders().submit(switchover("heir", "maintenance"), ADMIN, null);
-    PendingOperation ordered = ledger().pendingOperations().getFirst();
+    PendingOperation ordered = repository().pendingOperations().getFirst();
 
     control.execute("update cluster set paused = true");
-    assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
+    assertThatThrownBy(() -> repository().handToPatroni(ordered, CLUSTER, lease.token()))
         .isInstanceOf(FailoverLogException.class);
 
     control.execute("update cluster set paused = false");
     control.execute("update operation set expires_at = clock_timestamp()");
-    assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
+    assertThatThrownBy(() -> repository().handToPatroni(ordered, CLUSTER, lease.token()))
         .isInstanceOf(FailoverLogException.class);
   }
 
@@ -272,7 +272,7 @@ class OperationsIT extends LeaderClusterFixture {
     control.execute("update operation set expires_at = clock_timestamp()");
 
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
     assertThatThrownBy(() -> claim(id)).isInstanceOf(FailoverLogException.class);
   }
 
@@ -281,10 +281,10 @@ class OperationsIT extends LeaderClusterFixture {
   void refusesAnUntargetedSwitchoverAfterAFailover() throws FailoverLogException {
     FailoverClaim failover = claim(new UUID(0, 9));
     UUID anywhere = orders().submit(switchover(null, "maintenance"), ADMIN, null);
-    ledger().publish(failover, heir, true);
-    ledger().completed(failover);
+    repository().publish(failover, heir, true);
+    repository().completed(failover);
 
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
 
     assertThat(operation(anywhere).state()).isEqualTo(State.REFUSED);
     assertThat(operation(anywhere).outcome())
@@ -292,7 +292,7 @@ class OperationsIT extends LeaderClusterFixture {
             "a failover completed after this request; check the current primary and"
                 + " request the switchover again if needed");
     UUID again = orders().submit(switchover(null, "maintenance"), ADMIN, null);
-    assertThat(ledger().pendingOperations())
+    assertThat(repository().pendingOperations())
         .extracting(PendingOperation::id)
         .containsExactly(again);
   }
@@ -301,11 +301,11 @@ class OperationsIT extends LeaderClusterFixture {
   void untargetedSwitchoverProceedsAfterAnAbandonedFailover() throws FailoverLogException {
     FailoverClaim failover = claim(new UUID(0, 9));
     UUID anywhere = orders().submit(switchover(null, "maintenance"), ADMIN, null);
-    assertThat(ledger().pendingOperations()).isEmpty();
+    assertThat(repository().pendingOperations()).isEmpty();
 
-    ledger().abandoned(failover, "the primary is back");
+    repository().abandoned(failover, "the primary is back");
 
-    assertThat(ledger().pendingOperations())
+    assertThat(repository().pendingOperations())
         .extracting(PendingOperation::id)
         .containsExactly(anywhere);
   }
@@ -316,7 +316,7 @@ class OperationsIT extends LeaderClusterFixture {
     UUID there = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
     complete(failover);
 
-    assertThat(ledger().pendingOperations())
+    assertThat(repository().pendingOperations())
         .extracting(PendingOperation::id)
         .containsExactly(there);
   }
@@ -366,9 +366,9 @@ class OperationsIT extends LeaderClusterFixture {
   @Test
   void listsOperationsNewestFirst() throws FailoverLogException {
     UUID first = orders().submit(switchover("heir", "one"), ADMIN, null);
-    ledger()
+    repository()
         .recordResult(
-            ledger().pendingOperations().getFirst(),
+            repository().pendingOperations().getFirst(),
             decision(DecisionOutcome.REFUSE),
             lease.token());
     UUID second = orders().submit(switchover("heir", "two"), ADMIN, null);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Holds on real servers, by a user who has nothing but the roles of docs/roles.sql. */
 @Timeout(120)
 final class OwnershipMarkerWriterIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final OwnershipMarker OURS =
       new OwnershipMarker(new UUID(1, 1), new UUID(3, 3), 0, 7, "o'ne");
   private static final OwnershipMarker THEIRS =
@@ -123,7 +123,7 @@ final class OwnershipMarkerWriterIT {
   }
 
   private static void await(Condition condition) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds() && System.nanoTime() - end < 0) {
       Thread.sleep(20);
     }
@@ -147,7 +147,7 @@ final class OwnershipMarkerWriterIT {
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
       ServerInspection found =
           connections.withNewConnection(
-              node(server), PATIENCE, connection -> ReadinessQueries.ask(connection, node(server)));
+              node(server), TIMEOUT, connection -> ReadinessQueries.ask(connection, node(server)));
       return found.all(kind).map(Fact::name).toList();
     }
   }
@@ -157,7 +157,7 @@ final class OwnershipMarkerWriterIT {
     try (LabServers.Connections connections = new LabServers.Connections(role, "a")) {
       return connections.withNewConnection(
           node(primary),
-          PATIENCE,
+          TIMEOUT,
           connection -> OwnershipMarkerWriter.write(connection, before, ownershipMarker.text()));
     }
   }

@@ -53,7 +53,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** No servers run; each test defines how connections fail. */
 class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time {
   private final List<String> asked = new ArrayList<>();
-  private final Map<String, Duration> patience = new HashMap<>();
+  private final Map<String, Duration> maxWait = new HashMap<>();
   private final List<DomainEvent> told = new ArrayList<>();
   private final List<ReadinessChanged> changes = new ArrayList<>();
   private final Set<String> wrongPasswords = new HashSet<>();
@@ -157,10 +157,10 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     watch.checkDueClusters();
 
     assertThat(asked).containsExactlyInAnyOrder("alpha", "beta", "beta");
-    assertThat(patience.get("alpha"))
+    assertThat(maxWait.get("alpha"))
         .as("whoever does not holds up no order")
         .isLessThan(Duration.ofSeconds(1));
-    assertThat(patience.get("beta")).isGreaterThan(Duration.ofSeconds(1));
+    assertThat(maxWait.get("beta")).isGreaterThan(Duration.ofSeconds(1));
   }
 
   @Test
@@ -194,7 +194,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     wrongPasswords.add("alpha");
     EventEmitter emitter = new EventEmitter(told::add, () -> new UUID(0, 7), this);
     Actor ann = Actor.person("ann");
-    FailoverCircuitBreaker brake =
+    FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
             new MassFailureDetector(MassFailureDetector.Limits.DEFAULT),
             List::of,
@@ -204,7 +204,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
             this);
     JdbcVoteStore jdbcVoteStore = new JdbcVoteStore(new PGSimpleDataSource(), "here");
     SnapshotFactory snapshotFactory =
-        new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, brake, this);
+        new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, breaker, this);
 
     Decision decision =
         new OperationPreview(this, snapshotFactory, watch, ManagerClient.NONE)
@@ -344,7 +344,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   @Override
   public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
     asked.add(node.name());
-    patience.put(node.name(), timeout);
+    maxWait.put(node.name(), timeout);
     throw new SQLException("no", wrongPasswords.contains(node.name()) ? "28P01" : "08001");
   }
 

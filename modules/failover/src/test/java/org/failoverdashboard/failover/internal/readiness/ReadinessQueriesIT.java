@@ -44,13 +44,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What real servers answer to a fresh sign-in, to a superuser and to the roles of roles.sql. */
 @Timeout(120)
 final class ReadinessQueriesIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Map<String, String> SETTINGS =
       Map.of(
           "wal_level", "logical",
           "wal_keep_size", "0",
           "max_connections", "40",
           "reserved_connections", "5");
+
+  /** Returns once the standby has all earlier WAL, which a checkpoint may then remove. */
+  private static final String SYNCHRONOUS_WRITE = "select pg_logical_emit_message(true, 'wal', '')";
 
   @TempDir private static Path directory;
   private static LabCluster cluster;
@@ -218,7 +221,7 @@ final class ReadinessQueriesIT {
       UnloggedTableFinder tables =
           new UnloggedTableFinder(connections, Thread::new, new SystemTime());
       List<Fact> found = tables.of(node(primary));
-      long limit = System.nanoTime() + PATIENCE.toNanos();
+      long limit = System.nanoTime() + TIMEOUT.toNanos();
       while (found.isEmpty() && System.nanoTime() - limit < 0) {
         Thread.sleep(20);
         found = tables.of(node(primary));
@@ -411,8 +414,14 @@ final class ReadinessQueriesIT {
           "alter system set max_slot_wal_keep_size = '1MB'",
           "select pg_reload_conf()",
           "select pg_logical_emit_message(false, 'wal', repeat('x', 1000000))"
-              + " from generate_series(1, 5)",
-          "checkpoint");
+              + " from generate_series(1, 5)");
+      // The checkpoint must not invalidate the standby's own slot.
+      awaitAnswer(
+          primary,
+          "select restart_lsn >= '%s' from pg_replication_slots where slot_name = 'copier'"
+              .formatted(ask(primary, SYNCHRONOUS_WRITE)),
+          "t");
+      execute(primary, "checkpoint");
       awaitAnswer(
           standby,
           "select count(*) from pg_replication_slots where synced and wal_status = 'lost'",
@@ -475,6 +484,7 @@ final class ReadinessQueriesIT {
         primary,
         "select pg_create_logical_replication_slot('forgotten', 'pgoutput')",
         "select pg_switch_wal()",
+        SYNCHRONOUS_WRITE,
         "alter system set idle_replication_slot_timeout = '1s'",
         "select pg_reload_conf()",
         "select pg_sleep(1.1)",
@@ -578,7 +588,7 @@ final class ReadinessQueriesIT {
       throws SQLException {
     try (LabServers.Connections connections = new LabServers.Connections(user, password)) {
       return connections.withNewConnection(
-          node(lab), PATIENCE, connection -> ReadinessQueries.ask(connection, node(lab)));
+          node(lab), TIMEOUT, connection -> ReadinessQueries.ask(connection, node(lab)));
     }
   }
 }

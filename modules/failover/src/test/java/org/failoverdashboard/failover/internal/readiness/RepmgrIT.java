@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RepmgrIT {
   private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
 
@@ -65,14 +65,14 @@ class RepmgrIT {
           """
               .formatted(server.port(), server.dataDirectory(), SERVER.resolve("bin")));
       ChildProcess registering = run("repmgr", "-f", file.toString(), "primary", "register");
-      assertThat(registering.awaitExit(PATIENCE)).isTrue();
+      assertThat(registering.awaitExit(TIMEOUT)).isTrue();
       assertThat(registering.exitCode()).as(registering.logTail()).isZero();
       assertThat(managers(server)).isEmpty();
 
       ChildProcess repmgrd =
           run("repmgrd", "-f", file.toString(), "--daemonize=false", "--no-pid-file");
       try {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (managers(server).isEmpty() && System.nanoTime() - end < 0) {
           Thread.sleep(50);
         }

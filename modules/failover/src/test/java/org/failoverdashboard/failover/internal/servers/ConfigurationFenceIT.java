@@ -100,11 +100,11 @@ final class ConfigurationFenceIT extends OldPrimary {
     execute(old, "create role owner superuser", "alter role failover set role = 'owner'");
     try (LabServers.Connections observers =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
-      observers.with(node(old), PATIENCE, connection -> connection.isValid(1));
+      observers.with(node(old), TIMEOUT, connection -> connection.isValid(1));
 
       servers.fence(node(old));
 
-      boolean stays = observers.with(node(old), PATIENCE, connection -> connection.isValid(1));
+      boolean stays = observers.with(node(old), TIMEOUT, connection -> connection.isValid(1));
       assertThat(stays).isTrue();
     }
   }
@@ -230,7 +230,7 @@ final class ConfigurationFenceIT extends OldPrimary {
     Properties name = new Properties();
     name.setProperty("ApplicationName", "pglogical apply 5:77");
     try (Connection worker = connect("plain", name)) {
-      assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
+      assertThatThrownBy(() -> servers.quiesce(node(old), 1, TIMEOUT))
           .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining(disable + " in database postgres first");
       assertThat(worker.isValid(5)).isTrue();
@@ -261,7 +261,7 @@ final class ConfigurationFenceIT extends OldPrimary {
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
       JdbcNodeOperations returned =
           new JdbcNodeOperations(observers, node -> false, node -> 1, time);
-      assertThatThrownBy(() -> returned.quiesce(node(old), 1, PATIENCE))
+      assertThatThrownBy(() -> returned.quiesce(node(old), 1, TIMEOUT))
           .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining("synchronous_commit = off, which overrides ALTER SYSTEM");
 

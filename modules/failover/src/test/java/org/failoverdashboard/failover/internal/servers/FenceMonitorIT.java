@@ -213,7 +213,7 @@ final class FenceMonitorIT extends OldPrimary {
           @Override
           public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
             try {
-              together.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+              together.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException | BrokenBarrierException | TimeoutException alone) {
               throw new SQLException(alone);
             }

@@ -21,7 +21,9 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
@@ -59,7 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("slow")
 final class JdbcNodeOperationsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final ClusterId ORDERS = new ClusterId(new UUID(0, 1));
 
   private final Time time = new SystemTime();
@@ -101,7 +103,7 @@ final class JdbcNodeOperationsIT {
     assertThat(found.database())
         .isEqualTo(ask(old, "select system_identifier::text from pg_control_system()"));
 
-    StandbyPosition standbyPosition = walReceiverControl.detach(node(chosen), PATIENCE);
+    StandbyPosition standbyPosition = walReceiverControl.detach(node(chosen), TIMEOUT);
 
     // A receiver that has just begun names the start of its segment, which replay is past.
     String held = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::text";
@@ -137,7 +139,7 @@ final class JdbcNodeOperationsIT {
     Path written = Path.of(ask(chosen, "show data_directory")).resolve("postgresql.auto.conf");
     String before = Files.readString(written);
 
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
     assertThat(Files.readString(written)).isNotEqualTo(before);
     servers.reattach(node(chosen), upstream);
 
@@ -170,7 +172,7 @@ final class JdbcNodeOperationsIT {
         "select max(wait_event) from pg_stat_activity where backend_type = 'slotsync worker'",
         "LibpqwalreceiverReceive");
 
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
     servers.promote(node(chosen), Duration.ofSeconds(5));
 
     assertThat(chosen.isPrimary()).isTrue();
@@ -224,7 +226,7 @@ final class JdbcNodeOperationsIT {
     replaceThePrimary();
     execute(chosen, "create table written_on_the_new_timeline ()");
 
-    StandbyPosition standbyPosition = walReceiverControl.detach(node(other), PATIENCE);
+    StandbyPosition standbyPosition = walReceiverControl.detach(node(other), TIMEOUT);
 
     assertThat(standbyPosition.timeline()).isEqualTo(2);
   }
@@ -236,7 +238,7 @@ final class JdbcNodeOperationsIT {
     String file = ask(old, "select pg_walfile_name(pg_current_wal_lsn())");
     Files.copy(wal.resolve(file), wal.resolve("00000002" + file.substring(8)));
 
-    assertThat(walReceiverControl.detach(node(chosen), PATIENCE).timeline()).isEqualTo(1);
+    assertThat(walReceiverControl.detach(node(chosen), TIMEOUT).timeline()).isEqualTo(1);
   }
 
   @Test
@@ -281,7 +283,7 @@ final class JdbcNodeOperationsIT {
     assertThat(replaying.heldUpBy()).contains("10min");
 
     execute(chosen, "alter system reset recovery_min_apply_delay");
-    StandbyPosition through = walReceiverControl.detach(node(chosen), PATIENCE);
+    StandbyPosition through = walReceiverControl.detach(node(chosen), TIMEOUT);
     assertThat(through.complete()).isTrue();
     assertThat(through.position()).isGreaterThanOrEqualTo(confirmed);
   }
@@ -317,7 +319,7 @@ final class JdbcNodeOperationsIT {
             new WalSenderBlocker(connections, Thread.ofVirtual().factory()),
             time);
 
-    assertThat(servers.detach(node(chosen), PATIENCE).extent())
+    assertThat(servers.detach(node(chosen), TIMEOUT).extent())
         .isEqualTo(StandbyPosition.Extent.LESS_THAN_BEFORE);
   }
 
@@ -391,7 +393,7 @@ final class JdbcNodeOperationsIT {
       report.createStatement().execute("select * from seen");
       execute(old, "drop table seen");
       old.server().killHost();
-      walReceiverControl.detach(node(chosen), PATIENCE);
+      walReceiverControl.detach(node(chosen), TIMEOUT);
 
       servers.promote(node(chosen), Duration.ofSeconds(5));
 
@@ -417,24 +419,24 @@ final class JdbcNodeOperationsIT {
           "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
           "t");
       old.server().killHost();
-      walReceiverControl.detach(node(chosen), PATIENCE);
-      walReceiverControl.detach(node(other), PATIENCE);
-      servers.promote(node(chosen), PATIENCE);
+      walReceiverControl.detach(node(chosen), TIMEOUT);
+      walReceiverControl.detach(node(other), TIMEOUT);
+      servers.promote(node(chosen), TIMEOUT);
 
       assertThatThrownBy(() -> follow(upstream, Duration.ofSeconds(2)))
           .hasMessageContaining("does not stream");
       assertThat(report.isValid(5)).isTrue();
 
       Future<NodeOperations.WriteDurability> commit =
-          clients.submit(() -> servers.verifyWrite(node(chosen), true, PATIENCE));
+          clients.submit(() -> servers.verifyWrite(node(chosen), true, TIMEOUT));
       follow(upstream, Duration.ofSeconds(10));
       assertThat(commit.get()).isEqualTo(NodeOperations.WriteDurability.ACKNOWLEDGED);
       assertThat(report.isValid(5)).isFalse();
     }
   }
 
-  private void follow(String upstream, Duration patience) throws Exception {
-    servers.repoint(node(other), upstream, node(chosen), 1, patience);
+  private void follow(String upstream, Duration timeout) throws Exception {
+    servers.repoint(node(other), upstream, node(chosen), 1, timeout);
   }
 
   @Test
@@ -444,10 +446,10 @@ final class JdbcNodeOperationsIT {
     awaitSetting(chosen, "restore_command", "sleep 2; false");
     old.server().killHost();
 
-    StandbyPosition standbyPosition = servers.detach(node(chosen), PATIENCE);
+    StandbyPosition standbyPosition = servers.detach(node(chosen), TIMEOUT);
     assertThat(standbyPosition.complete()).isTrue();
     assertThat(standbyPosition.heldUpBy()).isEqualTo("its restore_command is running");
-    assertThat(servers.detach(node(other), PATIENCE).heldUpBy()).isNull();
+    assertThat(servers.detach(node(other), TIMEOUT).heldUpBy()).isNull();
 
     assertThatThrownBy(() -> servers.promote(node(chosen), Duration.ofSeconds(1)))
         .isInstanceOf(PromotionTimeoutException.class)
@@ -464,12 +466,12 @@ final class JdbcNodeOperationsIT {
     execute(chosen, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
     awaitSetting(chosen, "recovery_end_command", "sleep 5");
     old.server().killHost();
-    servers.detach(node(chosen), PATIENCE);
+    servers.detach(node(chosen), TIMEOUT);
 
     assertThatThrownBy(() -> servers.promote(node(chosen), Duration.ofSeconds(1)))
         .isInstanceOf(PromotionTimeoutException.class)
         .hasMessageEndingWith("its recovery_end_command is running");
-    assertThat(servers.detach(node(chosen), PATIENCE).timeline()).isEqualTo(2);
+    assertThat(servers.detach(node(chosen), TIMEOUT).timeline()).isEqualTo(2);
     assertThat(servers.fenceInRecovery(node(chosen))).isTrue();
 
     awaitAnswer(chosen, "select pg_is_in_recovery()", "f");
@@ -479,10 +481,10 @@ final class JdbcNodeOperationsIT {
   private Promoted replaceThePrimary() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
-    walReceiverControl.detach(node(other), PATIENCE);
-    Promoted promoted = servers.promote(node(chosen), PATIENCE);
-    servers.repoint(node(other), upstream, node(chosen), 1, PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
+    walReceiverControl.detach(node(other), TIMEOUT);
+    Promoted promoted = servers.promote(node(chosen), TIMEOUT);
+    servers.repoint(node(other), upstream, node(chosen), 1, TIMEOUT);
     return promoted;
   }
 
@@ -493,13 +495,13 @@ final class JdbcNodeOperationsIT {
   @Test
   void promotesBeforeSessionHasReloaded() throws Exception {
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
     execute(chosen, "alter system set primary_conninfo = 'host=/nowhere'");
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "primary_conninfo", "host=/nowhere");
     execute(chosen, "alter system set primary_conninfo = ''");
 
-    servers.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), TIMEOUT);
 
     assertThat(chosen.isPrimary()).isTrue();
   }
@@ -507,17 +509,17 @@ final class JdbcNodeOperationsIT {
   @Test
   void promotionIsIdempotent() throws Exception {
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
-    Promoted first = servers.promote(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
+    Promoted first = servers.promote(node(chosen), TIMEOUT);
 
-    Promoted again = servers.promote(node(chosen), PATIENCE);
+    Promoted again = servers.promote(node(chosen), TIMEOUT);
 
     assertThat(again.timeline()).isEqualTo(first.timeline());
   }
 
   @Test
   void doesNotPromoteReattachedStandby() throws Exception {
-    assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
+    assertThatThrownBy(() -> servers.promote(node(chosen), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("primary_conninfo is set again");
     assertThat(chosen.isPrimary()).isFalse();
@@ -532,9 +534,9 @@ final class JdbcNodeOperationsIT {
     execute(chosen, "alter system set default_transaction_read_only = on");
     execute(chosen, "select pg_reload_conf()");
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
 
-    servers.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), TIMEOUT);
 
     assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
   }
@@ -547,9 +549,9 @@ final class JdbcNodeOperationsIT {
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "synchronous_standby_names", nobody);
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
 
-    servers.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), TIMEOUT);
 
     awaitSetting(chosen, "synchronous_standby_names", "");
   }
@@ -571,9 +573,9 @@ final class JdbcNodeOperationsIT {
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "default_transaction_read_only", "on");
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
 
-    servers.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), TIMEOUT);
 
     assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
   }
@@ -584,8 +586,8 @@ final class JdbcNodeOperationsIT {
     assertThat(cluster.awaitStreaming(old)).isTrue();
     old.server().stop(StopMode.FAST);
 
-    walReceiverControl.detach(node(chosen), PATIENCE);
-    servers.promote(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
+    servers.promote(node(chosen), TIMEOUT);
 
     assertThat(chosen.isPrimary()).isTrue();
     assertThat(ask(chosen, "select count(*) from pg_language where lanname = 'plpgsql'"))
@@ -598,9 +600,9 @@ final class JdbcNodeOperationsIT {
     Files.createDirectory(Path.of(ask(chosen, "show data_directory"), "postgresql.auto.conf.tmp"));
     old.server().killHost();
 
-    assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+    assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
         .hasMessageContaining("postgresql.auto.conf.tmp");
-    StandbyPosition paused = servers.pauseReplication(node(chosen), PATIENCE);
+    StandbyPosition paused = servers.pauseReplication(node(chosen), TIMEOUT);
     assertThat(paused.complete()).isTrue();
     assertThat(paused.replayPaused()).isTrue();
     assertThat(paused.receivesFrom()).isNull();
@@ -613,7 +615,7 @@ final class JdbcNodeOperationsIT {
   void promotesAStandbyOnWhichTheFailedPrimaryLeftCatalogsLocked() throws Exception {
     connections.with(
         node(chosen),
-        PATIENCE,
+        TIMEOUT,
         session -> NodeSql.text(session, "select set_config('lock_timeout', '10s', false)"));
     servers.upstream(node(chosen));
     try (Connection holder = old.server().connect("postgres");
@@ -628,7 +630,37 @@ final class JdbcNodeOperationsIT {
       old.server().killHost();
     }
 
-    assertThat(servers.detach(node(chosen), PATIENCE).complete()).isTrue();
-    assertThat(servers.promote(node(chosen), PATIENCE).timeline()).isEqualTo(2);
+    assertThat(servers.detach(node(chosen), TIMEOUT).complete()).isTrue();
+    assertThat(servers.promote(node(chosen), TIMEOUT).timeline()).isEqualTo(2);
+  }
+
+  @Test
+  void changingManagedStandbysReleasesWaitingCommits() throws Exception {
+    execute(
+        chosen,
+        "alter system set wal_receiver_status_interval = '1h'",
+        "alter system set wal_receiver_timeout = 0",
+        "select pg_reload_conf()");
+    String before = ManagedStandbyNames.of(List.of("lost"));
+    execute(
+        old,
+        "alter system set wal_sender_timeout = 0",
+        "alter system set synchronous_standby_names = '" + before + "'",
+        "select pg_reload_conf()");
+    awaitAnswer(old, "select count(*) from pg_stat_replication where sync_priority > 0", "0");
+    FutureTask<String> commit =
+        new FutureTask<>(() -> ask(old, "select pg_logical_emit_message(true, 'test', '')"));
+    Thread.ofVirtual().start(commit);
+    awaitAnswer(old, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
+    awaitAnswer(
+        old, "select bool_and(replay_lsn = pg_current_wal_lsn()) from pg_stat_replication", "t");
+
+    try (Connection session = connections.connect(node(old))) {
+      ManagedStandbyWriter.write(
+          session, false, before, ManagedStandbyNames.of(List.of(chosen.name())), () -> {});
+    }
+
+    // The background writer logs a record after 15 seconds, which would also release the commit.
+    assertThat(commit).succeedsWithin(Duration.ofSeconds(5));
   }
 }

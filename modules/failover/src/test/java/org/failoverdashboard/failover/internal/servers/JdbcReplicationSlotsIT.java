@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 final class JdbcReplicationSlotsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String OF_SLOT =
       "select %s from pg_replication_slots where slot_name = '%s'";
 
@@ -106,14 +106,14 @@ final class JdbcReplicationSlotsIT {
         new JdbcNodeOperations(connections, node -> false, node -> 1, time);
     WalReceiverControl walReceiverControl = servers.receivers();
     String upstream = servers.upstream(node(behind)).connection();
-    walReceiverControl.detach(node(behind), PATIENCE);
+    walReceiverControl.detach(node(behind), TIMEOUT);
     recycleWal();
     tend(old);
     old.server().killHost();
-    walReceiverControl.detach(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
 
-    servers.promote(node(chosen), PATIENCE);
-    servers.repoint(node(behind), upstream, node(chosen), 1, PATIENCE);
+    servers.promote(node(chosen), TIMEOUT);
+    servers.repoint(node(behind), upstream, node(chosen), 1, TIMEOUT);
 
     assertThat(behind.streamsFrom(chosen)).isTrue();
     assertThat(
@@ -133,16 +133,16 @@ final class JdbcReplicationSlotsIT {
     WalReceiverControl walReceiverControl = servers.receivers();
     String upstream = servers.upstream(node(behind)).connection();
     old.server().killHost();
-    walReceiverControl.detach(node(behind), PATIENCE);
-    walReceiverControl.detach(node(chosen), PATIENCE);
-    servers.promote(node(chosen), PATIENCE);
+    walReceiverControl.detach(node(behind), TIMEOUT);
+    walReceiverControl.detach(node(chosen), TIMEOUT);
+    servers.promote(node(chosen), TIMEOUT);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<NodeOperations.WriteDurability> proof =
-          threads.submit(() -> servers.verifyWrite(node(chosen), true, PATIENCE));
+          threads.submit(() -> servers.verifyWrite(node(chosen), true, TIMEOUT));
       awaitAnswer(
           chosen, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
 
-      servers.repoint(node(behind), upstream, node(chosen), 1, PATIENCE);
+      servers.repoint(node(behind), upstream, node(chosen), 1, TIMEOUT);
 
       assertThat(proof.get()).isEqualTo(NodeOperations.WriteDurability.ACKNOWLEDGED);
     }
@@ -206,7 +206,7 @@ final class JdbcReplicationSlotsIT {
         conninfoEditor.upstream(node(behind)).connection(),
         node(upstream),
         0,
-        PATIENCE);
+        TIMEOUT);
     awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
   }
 
@@ -228,14 +228,14 @@ final class JdbcReplicationSlotsIT {
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     String upstream = conninfoEditor.upstream(node(behind)).connection();
-    new WalReceiverControl(sql, node -> 1, time).detach(node(behind), PATIENCE);
+    new WalReceiverControl(sql, node -> 1, time).detach(node(behind), TIMEOUT);
     execute(chosen, "select pg_promote()");
     execute(
         chosen,
         "select pg_create_physical_replication_slot('full_' || i)"
             + " from generate_series(1, current_setting('max_replication_slots')::int) i");
 
-    conninfoEditor.repoint(node(behind), upstream, node(chosen), 1, PATIENCE);
+    conninfoEditor.repoint(node(behind), upstream, node(chosen), 1, TIMEOUT);
 
     // One that streams already begins anew where the slot's name changes only then.
     awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(chosen));
@@ -250,7 +250,7 @@ final class JdbcReplicationSlotsIT {
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     String upstream = conninfoEditor.upstream(node(behind)).connection();
-    new WalReceiverControl(sql, node -> 1, time).detach(node(behind), PATIENCE);
+    new WalReceiverControl(sql, node -> 1, time).detach(node(behind), TIMEOUT);
     execute(behind, "alter system set primary_slot_name = '" + slot(chosen) + "'");
     execute(behind, "select pg_reload_conf()");
     ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -258,7 +258,7 @@ final class JdbcReplicationSlotsIT {
     Logger logger = Logger.getLogger(PrimaryConninfoEditor.class.getName());
     logger.addHandler(log);
 
-    conninfoEditor.repoint(node(behind), upstream, node(old), 0, PATIENCE);
+    conninfoEditor.repoint(node(behind), upstream, node(old), 0, TIMEOUT);
 
     logger.removeHandler(log);
     log.flush();
@@ -292,9 +292,10 @@ final class JdbcReplicationSlotsIT {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
     streamBySlot(behind, "");
+    await(old, OF_SLOT.formatted("not active", slot(behind)));
     execute(old, "alter system set max_slot_wal_keep_size = '1MB'");
     execute(old, "select pg_reload_conf()");
-    recycleWalOfThePrimary();
+    recycleWalOfThePrimary(chosen, behind);
     assertThat(ask(old, OF_SLOT.formatted("invalidation_reason", slot(behind))))
         .isEqualTo("wal_removed");
     streamBySlot(behind, slot(behind));
@@ -356,10 +357,15 @@ final class JdbcReplicationSlotsIT {
     }
   }
 
-  private void recycleWalOfThePrimary() throws SQLException {
+  /** Removes old WAL once the given standbys have replayed it, so that they can keep streaming. */
+  private void recycleWalOfThePrimary(LabNode... standbys) throws SQLException {
     for (int i = 0; i < 4; i++) {
       execute(old, "select pg_logical_emit_message(true, 'test', 'a segment')");
       execute(old, "select pg_switch_wal()");
+    }
+    for (LabNode standby : standbys) {
+      String end = ask(old, "select pg_logical_emit_message(true, 'test', 'end')");
+      await(standby, "select pg_last_wal_replay_lsn() >= '" + end + "'");
     }
     execute(old, "checkpoint");
   }

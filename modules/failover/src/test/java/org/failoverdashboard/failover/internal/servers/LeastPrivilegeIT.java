@@ -36,15 +36,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every step on real servers by a user who has nothing but the roles of docs/roles.sql. */
 @Timeout(120)
 @Tag("slow")
 final class LeastPrivilegeIT {
   private static final Path SCRIPT = Path.of("../regions/src/main/sql/roles.sql");
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
   private final List<LabServers.Connections> opened = new ArrayList<>();
@@ -88,12 +86,14 @@ final class LeastPrivilegeIT {
     JdbcNodeOperations servers = serversOf("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
 
-    Lsn end = servers.quiesce(node(old), 1, PATIENCE);
-    servers.catchUp(node(chosen), end, PATIENCE);
-    servers.detach(node(chosen), PATIENCE);
-    Promoted promoted = servers.promote(node(chosen), PATIENCE);
-    servers.verifyWrite(node(chosen), false, PATIENCE);
-    servers.repoint(node(other), upstream, node(chosen), 1, PATIENCE);
+    Lsn end = servers.quiesce(node(old), 1, TIMEOUT);
+    // A quiesced primary still writes some WAL, which must not reach only the other standby.
+    Lsn received = servers.detach(node(other), TIMEOUT).position();
+    servers.catchUp(node(chosen), end.max(received), TIMEOUT);
+    servers.detach(node(chosen), TIMEOUT);
+    Promoted promoted = servers.promote(node(chosen), TIMEOUT);
+    servers.verifyWrite(node(chosen), false, TIMEOUT);
+    servers.repoint(node(other), upstream, node(chosen), 1, TIMEOUT);
 
     assertThat(promoted.timeline()).isEqualTo(2);
     assertThat(other.streamsFrom(chosen)).isTrue();
@@ -105,7 +105,7 @@ final class LeastPrivilegeIT {
   void detectsAsynchronousWriterBeforePromotion() throws Exception {
     execute(old, "create table seen (i int)", "grant all on seen to watcher");
     JdbcNodeOperations servers = serversOf("actor", "a");
-    Lsn end = servers.quiesce(node(old), 1, PATIENCE);
+    Lsn end = servers.quiesce(node(old), 1, TIMEOUT);
     try (Connection insisting =
         connect(
             old.address()
@@ -114,9 +114,9 @@ final class LeastPrivilegeIT {
             "w")) {
       assertThat(insisting.createStatement().executeUpdate("insert into seen values (1)"))
           .isEqualTo(1);
-      servers.catchUp(node(chosen), end, PATIENCE);
+      servers.catchUp(node(chosen), end, TIMEOUT);
 
-      assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+      assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
           .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining("a client keeps writing on " + old.name())
           .hasMessageContaining("watcher");
@@ -127,11 +127,11 @@ final class LeastPrivilegeIT {
   @Test
   void releasedPrimaryPreventsPromotion() throws Exception {
     JdbcNodeOperations servers = serversOf("actor", "a");
-    Lsn end = servers.quiesce(node(old), 1, PATIENCE);
-    servers.catchUp(node(chosen), end, PATIENCE);
+    Lsn end = servers.quiesce(node(old), 1, TIMEOUT);
+    servers.catchUp(node(chosen), end, TIMEOUT);
     serversOf("actor", "a").release(node(old), 1);
 
-    assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+    assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("writes were enabled again");
   }
@@ -140,7 +140,7 @@ final class LeastPrivilegeIT {
   @Test
   void authenticatingClientDoesNotBlockSwitchover() throws Exception {
     try (Socket _ = signingIn(old)) {
-      assertThat(serversOf("actor", "a").quiesce(node(old), 1, PATIENCE)).isNotNull();
+      assertThat(serversOf("actor", "a").quiesce(node(old), 1, TIMEOUT)).isNotNull();
     }
   }
 
@@ -157,7 +157,7 @@ final class LeastPrivilegeIT {
       report.createStatement().execute("select * from seen");
       execute(old, "drop table seen");
       old.server().killHost();
-      servers.detach(node(chosen), PATIENCE);
+      servers.detach(node(chosen), TIMEOUT);
 
       servers.promote(node(chosen), Duration.ofSeconds(5));
 
@@ -171,7 +171,7 @@ final class LeastPrivilegeIT {
     Files.writeString(rules, "host all watcher all scram-sha-256\n" + Files.readString(rules));
     execute(node, "select pg_reload_conf()");
     Socket client = new Socket("127.0.0.1", node.server().port());
-    client.setSoTimeout((int) PATIENCE.toMillis());
+    client.setSoTimeout((int) TIMEOUT.toMillis());
     byte[] who = "user\0watcher\0database\0postgres\0\0".getBytes(UTF_8);
     client
         .getOutputStream()
@@ -191,7 +191,7 @@ final class LeastPrivilegeIT {
     execute(old, "revoke execute on function pg_ls_waldir() from pg_monitor");
     awaitAnswer(chosen, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
 
-    StandbyPosition standbyPosition = serversOf("actor", "a").detach(node(chosen), PATIENCE);
+    StandbyPosition standbyPosition = serversOf("actor", "a").detach(node(chosen), TIMEOUT);
 
     assertThat(standbyPosition.timeline()).isEqualTo(1);
     assertThat(standbyPosition.position()).isGreaterThan(Lsn.ZERO);
@@ -249,12 +249,12 @@ final class LeastPrivilegeIT {
     execute(other, "alter system set primary_slot_name = 'kept'", "select pg_reload_conf()");
     JdbcNodeOperations servers = serversOf("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
+    servers.catchUp(node(chosen), servers.detach(node(other), TIMEOUT).position(), TIMEOUT);
     old.server().killHost();
-    servers.detach(node(other), PATIENCE);
-    servers.detach(node(chosen), PATIENCE);
-    servers.promote(node(chosen), PATIENCE);
+    servers.detach(node(chosen), TIMEOUT);
+    servers.promote(node(chosen), TIMEOUT);
 
-    servers.repoint(node(other), upstream, node(chosen), 1, PATIENCE);
+    servers.repoint(node(other), upstream, node(chosen), 1, TIMEOUT);
 
     assertThat(other.streamsFrom(chosen)).isTrue();
   }
@@ -263,10 +263,10 @@ final class LeastPrivilegeIT {
   void monitoringRoleCannotChangeServers() {
     JdbcNodeOperations servers = serversOf("watcher", "w");
 
-    assertThatThrownBy(() -> servers.detach(node(chosen), PATIENCE))
+    assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
-    assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
+    assertThatThrownBy(() -> servers.promote(node(chosen), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
     assertThatThrownBy(() -> servers.fence(node(old)))
@@ -274,20 +274,22 @@ final class LeastPrivilegeIT {
         .hasMessageContaining("permission denied");
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "alter system set shared_preload_libraries = 'evil'",
-        "alter system set archive_command = 'evil'",
-        "alter role postgres password 'taken'",
-        "create role another",
-        "create table public.anything (id int)",
-        "select pg_read_file('global/pg_filenode.map', 0, 10, true)",
-        "copy (select 1) to program 'true'",
-        "select count(*) from pg_authid"
-      })
-  void rolesHaveNoExtraPrivileges(String command) {
-    assertThatThrownBy(() -> by("actor", "a", command)).hasMessageContaining("permission denied");
+  @Test
+  void rolesHaveNoExtraPrivileges() {
+    List<String> commands =
+        List.of(
+            "alter system set shared_preload_libraries = 'evil'",
+            "alter system set archive_command = 'evil'",
+            "alter role postgres password 'taken'",
+            "create role another",
+            "create table public.anything (id int)",
+            "select pg_read_file('global/pg_filenode.map', 0, 10, true)",
+            "copy (select 1) to program 'true'",
+            "select count(*) from pg_authid");
+    assertThat(commands)
+        .allSatisfy(command ->
+            assertThatThrownBy(() -> by("actor", "a", command))
+                .hasMessageContaining("permission denied"));
   }
 
   private JdbcNodeOperations serversOf(String user, String password) {

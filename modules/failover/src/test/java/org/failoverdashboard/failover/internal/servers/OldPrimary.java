@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real server, and whoever tries to write on it, whatever he was allowed. */
 @Timeout(120)
 abstract class OldPrimary {
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** What {@code ALTER SYSTEM} has written there. */
   static final String WRITTEN =

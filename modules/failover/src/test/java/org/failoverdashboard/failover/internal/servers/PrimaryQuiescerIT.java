@@ -24,7 +24,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
   void refusesEarlyWhenSettingsBypassFence() throws Exception {
     String before = ask(old, WRITTEN);
     execute(old, "alter database postgres set synchronous_commit = off");
-    assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
+    assertThatThrownBy(() -> servers.quiesce(node(old), 1, TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("ALTER DATABASE postgres RESET synchronous_commit");
     execute(old, "alter database postgres reset synchronous_commit");
@@ -33,7 +33,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
         old,
         "create subscription feed connection 'host=/nowhere' publication p with (connect = false)",
         "alter subscription feed enable");
-    assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
+    assertThatThrownBy(() -> servers.quiesce(node(old), 1, TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("ALTER SUBSCRIPTION feed DISABLE");
     assertThat(ask(old, WRITTEN)).isEqualTo(before);
@@ -44,7 +44,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
         "create role staff",
         "alter role staff set default_transaction_read_only = off",
         "alter role staff set synchronous_commit = off");
-    servers.quiesce(node(old), 1, PATIENCE);
+    servers.quiesce(node(old), 1, TIMEOUT);
     assertThat(acknowledged("app", "insert into t values (1)")).isFalse();
     servers.release(node(old), 1);
     assertThat(ask(old, WRITTEN)).isEqualTo(before);
@@ -56,7 +56,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
     execute(
         old,
         "create subscription feed connection 'host=/nowhere' publication p with (connect = false)");
-    servers.quiesce(node(old), 1, PATIENCE);
+    servers.quiesce(node(old), 1, TIMEOUT);
     execute(
         old,
         "begin read write",
@@ -64,7 +64,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
         "alter subscription feed enable",
         "commit");
 
-    assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
+    assertThatThrownBy(() -> servers.quiesce(node(old), 1, TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("a subscription was enabled during the switchover");
   }
@@ -77,7 +77,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
         "alter system set autovacuum = off",
         "select pg_reload_conf()",
         "alter role plain set synchronous_commit = off");
-    servers.quiesce(node(old), 1, PATIENCE);
+    servers.quiesce(node(old), 1, TIMEOUT);
     servers.release(node(old), 1);
 
     AtomicBoolean over = new AtomicBoolean();
@@ -91,7 +91,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
       }
       try {
         awaitAnswer(old, "select max(i) > 1 from t", "t");
-        assertThatThrownBy(() -> servers.quiesce(node(old), 2, PATIENCE))
+        assertThatThrownBy(() -> servers.quiesce(node(old), 2, TIMEOUT))
             .isInstanceOf(NodeOperationException.class)
             .hasMessageContaining("ALTER ROLE plain RESET synchronous_commit");
       } finally {
@@ -131,7 +131,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
     }
     servers.release(node(old), 1);
 
-    servers.quiesce(node(old), 2, PATIENCE);
+    servers.quiesce(node(old), 2, TIMEOUT);
   }
 
   private static void signal(String name, String process) throws IOException, InterruptedException {

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.failover.internal.OneCluster;
-import org.failoverdashboard.failover.internal.ledger.StandbyUpstreamStore;
+import org.failoverdashboard.failover.internal.repository.StandbyUpstreamStore;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.junit.jupiter.api.Test;

@@ -72,7 +72,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 class SwitchoverIT {
   private static final Duration OFTEN = Duration.ofMillis(5);
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
   private final SystemTime time = new SystemTime();
@@ -83,7 +83,7 @@ class SwitchoverIT {
   @ValueSource(booleans = {true, false})
   void roundTripLosesNoAcknowledgedRows(boolean synchronous) throws Exception {
     try (LabCluster lab = lab(synchronous);
-        LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time);
+        LabWriter writer = LabWriter.start(lab, OFTEN, TIMEOUT, time);
         Insisting insisting = new Insisting(lab)) {
       LabNode first = lab.nodes().get(0);
       LabNode second = lab.nodes().get(1);
@@ -124,7 +124,7 @@ class SwitchoverIT {
   @Tag("slow")
   void releasesPrimaryWhenTargetCannotCatchUp() throws Exception {
     try (LabCluster lab = lab(false);
-        LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time)) {
+        LabWriter writer = LabWriter.start(lab, OFTEN, TIMEOUT, time)) {
       LabNode primary = lab.nodes().get(0);
       LabNode target = lab.nodes().get(1);
       await(() -> writer.acknowledged().size() > 20);
@@ -155,7 +155,7 @@ class SwitchoverIT {
   @Tag("slow")
   void longQueryOnOtherStandbyDoesNotBlockWrites() throws Exception {
     try (LabCluster lab = lab(true);
-        LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time)) {
+        LabWriter writer = LabWriter.start(lab, OFTEN, TIMEOUT, time)) {
       LabNode first = lab.nodes().get(0);
       LabNode second = lab.nodes().get(1);
       LabNode third = lab.nodes().get(2);
@@ -305,7 +305,7 @@ class SwitchoverIT {
     Connections(LabCluster lab, Collection<Node> nodes) throws SQLException {
       this.lab = lab;
       for (Node node : nodes) {
-        with(node, PATIENCE, connection -> connection.isValid(1));
+        with(node, TIMEOUT, connection -> connection.isValid(1));
       }
     }
 

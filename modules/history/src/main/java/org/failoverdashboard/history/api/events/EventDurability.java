@@ -14,8 +14,8 @@ public interface EventDurability {
    * Waits until all events fired so far are durable.
    *
    * @param lostBefore the value of {@link #lost} before they were fired
-   * @param patience the longest wait without progress
+   * @param timeout the longest wait without progress
    * @return false if an event is only in memory or may have been dropped
    */
-  boolean awaitDurable(long lostBefore, Duration patience) throws InterruptedException;
+  boolean awaitDurable(long lostBefore, Duration timeout) throws InterruptedException;
 }

@@ -64,8 +64,8 @@ public final class EventQueue {
   }
 
   /** Takes the oldest events, at most so many; none when none came for so long. */
-  public List<DomainEvent> take(int limit, Duration patience) throws InterruptedException {
-    DomainEvent first = events.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+  public List<DomainEvent> take(int limit, Duration timeout) throws InterruptedException {
+    DomainEvent first = events.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     if (first == null) {
       return List.of();
     }
@@ -79,9 +79,9 @@ public final class EventQueue {
    * Takes a batch, waiting briefly for more events unless a caller awaits durability. Batching
    * leaves CPU and disk capacity to a running failover.
    */
-  public List<DomainEvent> gather(int limit, Duration patience, Duration moment)
+  public List<DomainEvent> gather(int limit, Duration timeout, Duration moment)
       throws InterruptedException {
-    List<DomainEvent> first = take(limit, patience);
+    List<DomainEvent> first = take(limit, timeout);
     if (first.isEmpty() || first.size() == limit) {
       return first;
     }
@@ -107,17 +107,17 @@ public final class EventQueue {
    * Waits until everything that has been offered so far is done; false when nothing at all was done
    * for so long, or not all of it for four times as long.
    */
-  public boolean awaitDone(Duration patience) throws InterruptedException {
+  public boolean awaitDone(Duration timeout) throws InterruptedException {
     long all = offered;
     lock.lock();
     try {
       awaiting++;
       asked++;
       awaited.signalAll();
-      long left = patience.multipliedBy(4).toNanos();
+      long left = timeout.multipliedBy(4).toNanos();
       while (done < all && left > 0) {
         long before = done;
-        left -= waitForMore(Math.min(left, patience.toNanos()));
+        left -= waitForMore(Math.min(left, timeout.toNanos()));
         if (done == before) {
           return false;
         }
@@ -130,13 +130,13 @@ public final class EventQueue {
   }
 
   /** Returns for how many nanoseconds it waited. */
-  private long waitForMore(long patienceNanos) throws InterruptedException {
+  private long waitForMore(long timeoutNanos) throws InterruptedException {
     long before = done;
-    long left = patienceNanos;
+    long left = timeoutNanos;
     while (done == before && left > 0) {
       left = moreDone.awaitNanos(left);
     }
-    return patienceNanos - left;
+    return timeoutNanos - left;
   }
 
   private void awaitAwaited(Duration moment) throws InterruptedException {

@@ -84,8 +84,8 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   }
 
   @Override
-  public boolean awaitDurable(long lostBefore, Duration patience) throws InterruptedException {
-    return queue.awaitDone(patience) && lost() == lostBefore;
+  public boolean awaitDurable(long lostBefore, Duration timeout) throws InterruptedException {
+    return queue.awaitDone(timeout) && lost() == lostBefore;
   }
 
   /** Writes until it is stopped and nothing waits, or until it is interrupted. */

@@ -9,15 +9,15 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 /** Limits concurrent memory-intensive history queries, so that they cannot starve a failover. */
 public final class HistoryQueryLimiter {
   private final Semaphore free;
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
    * @param permits how many may at a time
-   * @param patience how long one waits for a place
+   * @param timeout how long one waits for a place
    */
-  public HistoryQueryLimiter(int permits, Duration patience) {
+  public HistoryQueryLimiter(int permits, Duration timeout) {
     this.free = new Semaphore(permits, true);
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -36,7 +36,7 @@ public final class HistoryQueryLimiter {
 
   private void take() {
     try {
-      if (free.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (free.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         return;
       }
     } catch (InterruptedException e) {

@@ -42,10 +42,10 @@ public final class SampleQueue {
   }
 
   /** Takes the oldest, at most so many; none when none came for so long. */
-  List<NodeSample> take(int limit, Duration patience) throws InterruptedException {
+  List<NodeSample> take(int limit, Duration timeout) throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      long nanos = patience.toNanos();
+      long nanos = timeout.toNanos();
       while (samples.isEmpty() && nanos > 0) {
         nanos = filled.awaitNanos(nanos);
       }

@@ -94,9 +94,9 @@ public final class SampleWriter implements Runnable, SampleBacklog {
     }
   }
 
-  private void take(Duration patience) throws InterruptedException {
+  private void take(Duration timeout) throws InterruptedException {
     if (batch.isEmpty()) {
-      batch = queue.take(BATCH, patience);
+      batch = queue.take(BATCH, timeout);
       taken = batch.size();
       tried = false;
     }

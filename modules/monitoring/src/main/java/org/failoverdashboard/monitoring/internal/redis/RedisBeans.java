@@ -34,9 +34,9 @@ class RedisBeans {
       @ConfigProperty(name = "failover.redis.url", defaultValue = "redis://127.0.0.1:6379")
           String url,
       @ConfigProperty(name = "failover.redis.ca.file") Optional<String> authorities,
-      MonitoringService watches,
+      MonitoringService monitors,
       Time time) {
-    return RedisLiveStore.at(url, authorities.map(Path::of), watches, threads, time);
+    return RedisLiveStore.at(url, authorities.map(Path::of), monitors, threads, time);
   }
 
   @Produces
@@ -50,9 +50,9 @@ class RedisBeans {
   @Singleton
   @Typed({PeerViewCache.class, PeerViews.class})
   PeerViewCache sights(
-      MonitoringService watches, Inventory inventory, Event<PeerViewChanged> changed, Time time) {
+      MonitoringService monitors, Inventory inventory, Event<PeerViewChanged> changed, Time time) {
     return new PeerViewCache(
-        watches.instanceName(),
+        monitors.instanceName(),
         peerView -> {
           if (inventory
               .cluster(peerView.cluster())

@@ -45,7 +45,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private record Ping(boolean answered, long atNanos) {}
 
   private final RedissonClient redis;
-  private final MonitoringService watches;
+  private final MonitoringService monitors;
   private final ThreadFactory threads;
   private final Time time;
   private final ViewWriteQueue viewWriteQueue = new ViewWriteQueue();
@@ -57,9 +57,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private @Nullable Ping lastPing;
 
   RedisLiveStore(
-      RedissonClient redis, MonitoringService watches, ThreadFactory threads, Time time) {
+      RedissonClient redis, MonitoringService monitors, ThreadFactory threads, Time time) {
     this.redis = redis;
-    this.watches = watches;
+    this.monitors = monitors;
     this.threads = threads;
     this.time = time;
     this.writer = threads.newThread(this::writeAll);
@@ -68,19 +68,19 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
 
   /** Creates a store for a URL in the form of {@code FAILOVER_REDIS_URL}. */
   public static RedisLiveStore at(
-      String url, MonitoringService watches, ThreadFactory threads, Time time) {
-    return new RedisLiveStore(RedisClientFactory.of(RedisUrl.parse(url)), watches, threads, time);
+      String url, MonitoringService monitors, ThreadFactory threads, Time time) {
+    return new RedisLiveStore(RedisClientFactory.of(RedisUrl.parse(url)), monitors, threads, time);
   }
 
   /** Creates a store that trusts the CAs in the given PEM file, if there is one. */
   static RedisLiveStore at(
       String url,
       Optional<Path> authorities,
-      MonitoringService watches,
+      MonitoringService monitors,
       ThreadFactory threads,
       Time time) {
     return new RedisLiveStore(
-        RedisClientFactory.of(RedisUrl.parse(url), authorities), watches, threads, time);
+        RedisClientFactory.of(RedisUrl.parse(url), authorities), monitors, threads, time);
   }
 
   public void start() {
@@ -108,7 +108,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
           .addListener(
               String.class,
               (_, editor) -> {
-                if (!editor.equals(watches.instanceName())) {
+                if (!editor.equals(monitors.instanceName())) {
                   threads.newThread(editedElsewhere).start();
                 }
               });
@@ -154,7 +154,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
           try {
             redis
                 .getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE)
-                .publish(watches.instanceName());
+                .publish(monitors.instanceName());
           } catch (RuntimeException unreachable) {
             LOG.log(
                 Level.DEBUG,
@@ -220,7 +220,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   private void write(ClusterView view) throws InterruptedException {
-    var seen = watches.cluster(view.id()).orElse(null);
+    var seen = monitors.cluster(view.id()).orElse(null);
     if (seen == null) {
       return;
     }
@@ -228,7 +228,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       RedisKeyLayout.write(
           redis,
           SharedViewMessage.of(
-              watches.instanceName(), view, seen.observations(), time.nanoTime(), time.now()));
+              monitors.instanceName(), view, seen.observations(), time.nanoTime(), time.now()));
       logAvailabilityChange(false, "");
     } catch (RuntimeException unreachable) {
       if (closed) {

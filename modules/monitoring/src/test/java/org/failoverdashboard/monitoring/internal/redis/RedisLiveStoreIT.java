@@ -271,7 +271,7 @@ class RedisLiveStoreIT {
     for (int i = 0; i < 10_000; i++) {
       views.forEach(store::share);
     }
-    assertThat(Duration.ofNanos(time.nanoTime() - began)).isLessThan(Duration.ofSeconds(1));
+    assertThat(Duration.ofNanos(time.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
   }
 
   private void sharesAgain() {

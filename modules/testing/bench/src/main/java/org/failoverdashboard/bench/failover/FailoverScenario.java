@@ -12,7 +12,7 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** The failure scenarios of the failover benchmark. */
 enum FailoverScenario {
-  /** Its host loses power: the postmaster and all its children end at once. */
+  /** Kills the postmaster and all its children. */
   KILL {
     @Override
     void strike(Target target) {
@@ -20,7 +20,7 @@ enum FailoverScenario {
     }
   },
 
-  /** Its host freezes, and some time after the failover goes on as if nothing had happened. */
+  /** Freezes the primary, and resumes it after the failover. */
   HANG {
     @Override
     void strike(Target target) {
@@ -34,8 +34,8 @@ enum FailoverScenario {
   },
 
   /**
-   * The network around it goes dark: neither observers, nor clients elsewhere, nor standbys reach
-   * it any more, while it lives on with the clients of its own host.
+   * Isolates the primary from the instance, its standbys and remote clients. Local clients still
+   * reach it.
    */
   PARTITION {
     @Override
@@ -51,12 +51,12 @@ enum FailoverScenario {
     }
   },
 
-  /** An operator has another node take over. */
+  /** Requests a switchover. */
   SWITCHOVER {
     @Override
     void strike(Target target) {
       String path = "/api/v1/clusters/" + target.cluster() + "/switchover";
-      Answer answer = target.program().send("POST", path, "{\"reason\": \"a benchmark\"}");
+      Answer answer = target.client().send("POST", path, "{\"reason\": \"a benchmark\"}");
       if (answer.status() >= 300) {
         throw new LauncherException(
             "The switchover request returned " + answer.status() + ": " + answer.body());
@@ -65,27 +65,27 @@ enum FailoverScenario {
   };
 
   /**
-   * On whom, and through whom.
+   * The primary that the scenario applies to.
    *
    * @param cluster its name
    */
-  record Target(String cluster, LabNode primary, DashboardClient program) {}
+  record Target(String cluster, LabNode primary, DashboardClient client) {}
 
   abstract void strike(Target target);
 
-  /** Whether the blow is ended some time after the failover; what is dead is brought back anew. */
+  /** Whether the fault is removed after the failover. */
   boolean isUndone() {
     return this == HANG || this == PARTITION;
   }
 
   void undo(Target target) {}
 
-  /** Whether it strikes the network, which only the proxies can do. */
+  /** Whether it is a network fault. */
   boolean needsProxies() {
     return this == PARTITION;
   }
 
-  /** As it is written on a command line and in a result. */
+  /** The name on the command line and in results. */
   String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -45,7 +45,7 @@ public final class RegionBench {
   /** Many writers share the cores with the servers; an outage is measured to so much. */
   private static final Duration WRITE_EVERY = Duration.ofMillis(25);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -107,7 +107,7 @@ public final class RegionBench {
   }
 
   private LabWriter writer(LabCluster cluster) {
-    return LabWriter.start(cluster, WRITE_EVERY, PATIENCE, commandContext.time());
+    return LabWriter.start(cluster, WRITE_EVERY, TIMEOUT, commandContext.time());
   }
 
   private void bringUp(LabDashboard system, Path directory) {

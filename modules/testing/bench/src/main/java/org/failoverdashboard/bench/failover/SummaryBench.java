@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.bench.failover.SummaryResult.Row;
+import org.failoverdashboard.bench.live.LauncherProcess;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
@@ -43,10 +44,12 @@ public final class SummaryBench {
 
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options =
-        CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle"));
+        CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle", "checkout"));
     int runs = options.count("runs", 11);
     Duration settle = Duration.ofSeconds(options.count("settle", 20));
     Map<String, String> settings = options.settings("set");
+    Path checkout =
+        LauncherProcess.checkout(options.option("checkout", context.repository().toString()));
     List<FailoverScenario> scenarios =
         Stream.of(options.option("scenario", "kill,switchover,hang,partition").split(","))
             .map(FailoverScenario::of)
@@ -56,7 +59,8 @@ public final class SummaryBench {
         context
             .console()
             .stepWithResult(
-                "Starting Failover Dashboard and three clusters", () -> start(context, settings));
+                "Starting Failover Dashboard and three clusters",
+                () -> start(context, checkout, settings));
     context.console().step("Warming up", () -> context.pause(settle));
     List<Row> rows = new ArrayList<>();
     for (FailoverScenario scenario : scenarios) {
@@ -65,7 +69,8 @@ public final class SummaryBench {
     bench.report(new SummaryResult(FailoverBench.version(bench.unmonitored), settings, rows));
   }
 
-  private static SummaryBench start(CommandContext context, Map<String, String> settings) {
+  private static SummaryBench start(
+      CommandContext context, Path checkout, Map<String, String> settings) {
     Path directory = StateDirectory.of(context.repository(), "bench");
     StateDirectory.lockAndClear(directory, "A benchmark");
     Function<String, LabSpec> spec =
@@ -75,7 +80,7 @@ public final class SummaryBench {
                 .with(settings);
     LabDashboard system =
         LabDashboard.starting(
-            LabDashboard.Options.onFreePorts(context.repository(), directory, context.variables()),
+            LabDashboard.Options.onFreePorts(checkout, directory, context.variables()),
             context.time());
     ShutdownHook.register("end-bench", system::close);
     system.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));

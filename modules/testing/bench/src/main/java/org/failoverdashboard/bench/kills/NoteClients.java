@@ -24,7 +24,7 @@ final class NoteClients implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
   private static final int PEOPLE = 8;
   private static final int CREATED = 201;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration AFTER_A_REFUSAL = Duration.ofMillis(50);
 
   private final URI address;
@@ -95,7 +95,7 @@ final class NoteClients implements AutoCloseable {
   private boolean noted() throws InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(address)
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Authorization", authorization)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString("{\"text\": \"Durability benchmark\"}"))

@@ -26,7 +26,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 public final class RecorderProcess {
   private static final int THREADS = 8;
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration LOOK_EVERY = Duration.ofMillis(50);
   private static final int TIMEOUT_SECONDS = 5;
 
@@ -82,7 +82,7 @@ public final class RecorderProcess {
         long before = durability.lost();
         DomainEvent event = event(stream, idGenerator);
         recorder.record(event);
-        if (durability.awaitDurable(before, PATIENCE)) {
+        if (durability.awaitDurable(before, TIMEOUT)) {
           answers.println(event.id());
         }
       }

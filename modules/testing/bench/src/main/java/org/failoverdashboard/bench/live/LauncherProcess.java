@@ -16,12 +16,12 @@ import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 
 /** A launcher command, such as {@code ./failover start}, that runs as a child of a benchmark. */
-record LauncherProcess(ChildProcess process, CommandContext context) {
+public record LauncherProcess(ChildProcess process, CommandContext context) {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(50);
 
   /** Resolves a command-line argument that names another checkout. */
-  static Path checkout(String directory) {
+  public static Path checkout(String directory) {
     Path checkout = Path.of(directory).toAbsolutePath().normalize();
     if (!Files.isDirectory(checkout.resolve("webapp/target/wlp"))) {
       throw new LauncherException(

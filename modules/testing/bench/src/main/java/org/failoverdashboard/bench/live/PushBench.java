@@ -9,8 +9,8 @@ import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 final class PushBench {
   private static final double P99_MS = 100;
 
-  /** New sockets first receive the changes that queued behind their snapshot. */
-  private static final Duration CATCH_UP = Duration.ofSeconds(3);
+  /** Sending a thousand snapshots leaves a backlog, which is not part of the measurement. */
+  private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
   private static final double MANY_P99_MS = 250;
   private static final double KB_PER_SESSION = 20;

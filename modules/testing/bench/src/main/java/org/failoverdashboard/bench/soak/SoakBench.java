@@ -33,7 +33,7 @@ public final class SoakBench {
   private static final Duration WRITE_EVERY = Duration.ofMillis(20);
 
   /** Longer than the latest commit may take, so that a gap is a gap of the database's. */
-  private static final Duration WRITER_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(20);
 
   private final Settings settings;
   private final CommandContext commandContext;
@@ -95,7 +95,7 @@ public final class SoakBench {
     SplittableRandom random = new SplittableRandom(settings.seed());
     List<LabWriter> writers =
         system.lab().clusters().stream()
-            .map(c -> LabWriter.start(c, WRITE_EVERY, WRITER_PATIENCE, commandContext.time()))
+            .map(c -> LabWriter.start(c, WRITE_EVERY, WRITER_TIMEOUT, commandContext.time()))
             .toList();
     makeLate(system, random);
     try (BusyCores busy = BusyCores.start(settings.busy(), directory)) {

@@ -33,11 +33,11 @@ public final class Promise<T> {
   }
 
   /** Empty when the time was over before it was there. */
-  public Optional<T> await(Duration patience) throws InterruptedException {
+  public Optional<T> await(Duration timeout) throws InterruptedException {
     if (value == null) {
       long valid = prepare();
       Fiber waiting = process.current();
-      process.scheduler().after(patience, () -> waiting.wake(valid));
+      process.scheduler().after(timeout, () -> waiting.wake(valid));
       park(waiting);
     }
     return Optional.ofNullable(value);

@@ -22,7 +22,7 @@ public final class Scheduler {
   }
 
   /** In real time: a fiber that keeps the baton for so long waits for something outside. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Semaphore baton = new Semaphore(0);
@@ -81,7 +81,7 @@ public final class Scheduler {
     FutureTask<Boolean> loop = new FutureTask<>(() -> runEvents(until, afterEach), true);
     Thread thread = Thread.ofVirtual().name("scheduler").start(loop);
     try {
-      for (long seen = done(); !thread.join(PATIENCE); seen = done()) {
+      for (long seen = done(); !thread.join(TIMEOUT); seen = done()) {
         if (done() == seen) {
           // The interrupted loop reports which fiber is blocked.
           thread.interrupt();

@@ -27,7 +27,7 @@ final class Connections {
 
   private static final Duration BETWEEN_TRIES = Duration.ofMillis(1);
 
-  /** The driver's shortest patience with a connect. */
+  /** The driver's shortest connect timeout. */
   private static final Duration CONNECT = Duration.ofSeconds(1);
 
   private final SimulatedProcess process;
@@ -42,10 +42,9 @@ final class Connections {
   }
 
   /** The connection is thrown away when the work fails. */
-  <T> T with(Node node, Duration patience, Work<T> work)
-      throws NodeException, InterruptedException {
+  <T> T with(Node node, Duration timeout, Work<T> work) throws NodeException, InterruptedException {
     Slot slot = slots.computeIfAbsent(node.name(), name -> new Slot());
-    enter(slot, node, patience);
+    enter(slot, node, timeout);
     try {
       ServerSession session = slot.session;
       if (session == null || !session.open()) {
@@ -73,11 +72,11 @@ final class Connections {
     }
   }
 
-  private void enter(Slot slot, Node node, Duration patience)
+  private void enter(Slot slot, Node node, Duration timeout)
       throws NodeException, InterruptedException {
     long begun = process.time().nanoTime();
     while (slot.busy) {
-      if (process.time().nanoTime() - begun > patience.toNanos()) {
+      if (process.time().nanoTime() - begun > timeout.toNanos()) {
         throw new NodeException(FailureKind.ERROR, node.name() + ": its connection stayed busy");
       }
       process.time().sleep(BETWEEN_TRIES);

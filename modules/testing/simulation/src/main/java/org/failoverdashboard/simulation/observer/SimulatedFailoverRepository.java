@@ -273,9 +273,9 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
     requireDone(write(statement));
   }
 
-  private void change(Function<ControlTables, Boolean> statement, Duration patience)
+  private void change(Function<ControlTables, Boolean> statement, Duration timeout)
       throws FailoverLogException {
-    requireDone(asking(() -> control.write(process, statement, patience)));
+    requireDone(asking(() -> control.write(process, statement, timeout)));
   }
 
   private static void requireDone(boolean changed) throws FailoverLogException {

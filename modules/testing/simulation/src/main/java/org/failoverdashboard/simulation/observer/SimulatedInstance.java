@@ -94,7 +94,7 @@ public final class SimulatedInstance {
             memory::clusters,
             around.sabotage());
     this.emitter = new EventEmitter(around.events(), this::newId, process.time());
-    FailoverCircuitBreaker brake =
+    FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
             new MassFailureDetector(around.sabotage().stormLimits()),
             around::regions,
@@ -103,7 +103,7 @@ public final class SimulatedInstance {
             Actor.observer(process.name()),
             process.time());
     this.snapshotFactory =
-        new SnapshotFactory(monitoringService, database, lease, records, brake, process.time());
+        new SnapshotFactory(monitoringService, database, lease, records, breaker, process.time());
     this.workDispatcher = new PendingWorkDispatcher(records, lease, snapshotFactory);
     this.rejoinCoordinator =
         new RejoinCoordinator(

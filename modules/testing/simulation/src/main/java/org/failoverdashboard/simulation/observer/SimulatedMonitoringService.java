@@ -42,7 +42,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
   private final Consumer<ClusterObserved> listener;
   private final DisabledSafeguard disabledSafeguard;
   private final TimelineReader histories;
-  private final Map<ClusterId, ClusterMonitor> watches = new LinkedHashMap<>();
+  private final Map<ClusterId, ClusterMonitor> monitors = new LinkedHashMap<>();
 
   /**
    * @param listener is told of everything new
@@ -69,13 +69,13 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
   }
 
   void changed(Cluster cluster) {
-    watches
+    monitors
         .computeIfAbsent(cluster.id(), id -> new ClusterMonitor(cluster, this, process.time()))
         .changed(cluster);
   }
 
   void record(ClusterId cluster, Node node, ProbeResult result, long atNanos) {
-    ClusterMonitor watch = watches.get(cluster);
+    ClusterMonitor watch = monitors.get(cluster);
     if (watch == null) {
       return;
     }
@@ -105,11 +105,11 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
 
   /** Silence grows by itself. */
   void reconsider() {
-    watches.values().forEach(ClusterMonitor::reevaluate);
+    monitors.values().forEach(ClusterMonitor::reevaluate);
   }
 
   Optional<ClusterMonitor> watch(ClusterId cluster) {
-    return Optional.ofNullable(watches.get(cluster));
+    return Optional.ofNullable(monitors.get(cluster));
   }
 
   @Override
@@ -130,7 +130,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
 
   @Override
   public List<ClusterObserved> all() {
-    return watches.values().stream().map(ClusterMonitor::current).map(this::sabotaged).toList();
+    return monitors.values().stream().map(ClusterMonitor::current).map(this::sabotaged).toList();
   }
 
   @Override

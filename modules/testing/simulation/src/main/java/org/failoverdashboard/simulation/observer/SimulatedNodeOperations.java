@@ -67,7 +67,7 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition detach(Node standby, Duration patience)
+  public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
       Cut uncut = on(standby, ANSWER, SimulatedNodeOperations::read);
@@ -75,7 +75,7 @@ final class SimulatedNodeOperations implements NodeOperations {
     }
     on(standby, ANSWER, server -> setUpstream(FailoverStep.CUT, server, ""));
     long begun = process.time().nanoTime();
-    while (process.time().nanoTime() - begun < patience.toNanos()) {
+    while (process.time().nanoTime() - begun < timeout.toNanos()) {
       Cut cut = on(standby, ANSWER, SimulatedNodeOperations::read);
       if (!cut.inRecovery()) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
@@ -106,12 +106,12 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration patience) {
+  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout) {
     return cut;
   }
 
   @Override
-  public Promoted promote(Node standby, Duration patience)
+  public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     boolean allowed = on(standby, ANSWER, this::promoteUnlessFollowing);
     if (!allowed) {
@@ -119,7 +119,7 @@ final class SimulatedNodeOperations implements NodeOperations {
           false, standby.name() + " has an upstream again: not promoted");
     }
     long begun = process.time().nanoTime();
-    while (process.time().nanoTime() - begun < patience.toNanos()) {
+    while (process.time().nanoTime() - begun < timeout.toNanos()) {
       Promoted promoted = on(standby, ANSWER, SimulatedNodeOperations::promoted);
       if (promoted.timeline() > 0) {
         return promoted;
@@ -150,33 +150,33 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration patience)
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException, InterruptedException {
     return doing(
         primary,
-        () -> connections.with(primary, patience, session -> prove(session, standbys, patience)));
+        () -> connections.with(primary, timeout, session -> prove(session, standbys, timeout)));
   }
 
-  private WriteDurability prove(ServerSession session, boolean standbys, Duration patience)
+  private WriteDurability prove(ServerSession session, boolean standbys, Duration timeout)
       throws NodeException, InterruptedException {
-    session.call(patience, server -> noted(FailoverStep.PROVE, server));
+    session.call(timeout, server -> noted(FailoverStep.PROVE, server));
     if (standbys) {
-      session.commit("proof", patience);
+      session.commit("proof", timeout);
       return WriteDurability.ACKNOWLEDGED;
     }
-    boolean waits = session.call(patience, server -> server.commitLocally("local proof"));
+    boolean waits = session.call(timeout, server -> server.commitLocally("local proof"));
     return waits ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
   }
 
   @Override
-  public void repoint(Node standby, String upstream, Node primary, int after, Duration patience)
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (upstream.isEmpty()) {
       throw new NodeOperationException(false, standby.name() + " had no primary_conninfo to go by");
     }
     on(standby, ANSWER, server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
     long begun = process.time().nanoTime();
-    while (process.time().nanoTime() - begun < patience.toNanos()) {
+    while (process.time().nanoTime() - begun < timeout.toNanos()) {
       if (on(standby, ANSWER, server -> streams(server, after))) {
         return;
       }
@@ -228,7 +228,7 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public Lsn quiesce(Node primary, long term, Duration patience) throws NodeOperationException {
+  public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
     return uninterrupted(
         primary,
         server -> {
@@ -248,11 +248,11 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public Lsn catchUp(Node standby, Lsn position, Duration patience)
+  public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
     long begun = process.time().nanoTime();
     Lsn held = on(standby, ANSWER, SimulatedServer::position);
-    while (held.compareTo(position) < 0 && process.time().nanoTime() - begun < patience.toNanos()) {
+    while (held.compareTo(position) < 0 && process.time().nanoTime() - begun < timeout.toNanos()) {
       process.time().sleep(POLL);
       held = on(standby, ANSWER, SimulatedServer::position);
     }
@@ -329,9 +329,9 @@ final class SimulatedNodeOperations implements NodeOperations {
     T now() throws NodeException, InterruptedException;
   }
 
-  private <T> T on(Node node, Duration patience, Question<T> question)
+  private <T> T on(Node node, Duration timeout, Question<T> question)
       throws NodeOperationException {
-    return uninterrupted(node, question, patience);
+    return uninterrupted(node, question, timeout);
   }
 
   private <T> T uninterrupted(Node node, Question<T> question) throws NodeOperationException {
@@ -339,12 +339,12 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   /** A driver that is interrupted in a read gives its connection up. */
-  private <T> T uninterrupted(Node node, Question<T> question, Duration patience)
+  private <T> T uninterrupted(Node node, Question<T> question, Duration timeout)
       throws NodeOperationException {
     try {
       return doing(
           node,
-          () -> connections.with(node, patience, session -> session.call(patience, question::of)));
+          () -> connections.with(node, timeout, session -> session.call(timeout, question::of)));
     } catch (InterruptedException cancelled) {
       process.interruptAgain();
       throw new NodeOperationException(false, node.name() + ": interrupted");

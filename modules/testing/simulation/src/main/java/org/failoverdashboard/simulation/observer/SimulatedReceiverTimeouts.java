@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes {@code wal_receiver_timeout} on simulated standbys. */
 record SimulatedReceiverTimeouts(
-    SimulatedProcess process, Connections connections, SimulatedMonitoringService watches)
+    SimulatedProcess process, Connections connections, SimulatedMonitoringService monitors)
     implements KeepaliveRequester.Standbys {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
@@ -46,7 +46,7 @@ record SimulatedReceiverTimeouts(
 
   @Override
   public Optional<ServerState> probe(ClusterId cluster, Node standby) throws InterruptedException {
-    return watches.lookAt(cluster, standby, ANSWER);
+    return monitors.lookAt(cluster, standby, ANSWER);
   }
 
   @Override

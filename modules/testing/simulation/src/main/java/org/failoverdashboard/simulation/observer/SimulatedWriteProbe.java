@@ -33,9 +33,9 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
   }
 
   @Override
-  public WriteCheck.Result checkDiskSpace(Node primary, Duration patience)
+  public WriteCheck.Result checkDiskSpace(Node primary, Duration timeout)
       throws NodeException, InterruptedException {
-    return connected(primary).call(patience, SimulatedServer::full)
+    return connected(primary).call(timeout, SimulatedServer::full)
         ? new WriteCheck.Refused("53100", "No space left on device")
         : new WriteCheck.Accepted(Duration.ZERO);
   }
@@ -72,9 +72,9 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
     }
 
     @Override
-    public boolean endedWithin(Duration patience) throws InterruptedException {
+    public boolean endedWithin(Duration timeout) throws InterruptedException {
       try {
-        return commit.await(patience);
+        return commit.await(timeout);
       } catch (NodeException failed) {
         failure = failed;
         return true;

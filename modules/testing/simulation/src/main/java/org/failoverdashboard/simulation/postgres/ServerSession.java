@@ -49,7 +49,7 @@ public final class ServerSession implements NodeMonitor.Session {
 
   /** Connects and signs in. */
   public static ServerSession open(
-      SimulatedProcess process, HostNetwork network, SimulatedServer server, Duration patience)
+      SimulatedProcess process, HostNetwork network, SimulatedServer server, Duration timeout)
       throws NodeException, InterruptedException {
     process.call();
     if (network.rejects(server.name())) {
@@ -65,7 +65,7 @@ public final class ServerSession implements NodeMonitor.Session {
                 answer -> network.send(server.name(), here, () -> signedIn.complete(answer))));
     Reply<Integer> answer =
         signedIn
-            .await(patience)
+            .await(timeout)
             .orElseThrow(() -> new NodeException(FailureKind.TIMED_OUT, "no answer to a connect"));
     ServerSession session = new ServerSession(process, network, server, answer.get());
     server.attach(session);
@@ -73,18 +73,18 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   @Override
-  public ServerState probe(Duration patience) throws NodeException, InterruptedException {
+  public ServerState probe(Duration timeout) throws NodeException, InterruptedException {
     Scheduler scheduler = process.scheduler();
     long sent = scheduler.now();
     Function<Duration, ServerState> seen =
-        call(patience, there -> SimulatedProbeRow.of(there, scheduler.now()));
+        call(timeout, there -> SimulatedProbeRow.of(there, scheduler.now()));
     return seen.apply(Duration.ofNanos(scheduler.now() - sent));
   }
 
-  public <T> T call(Duration patience, Statement<T> statement)
+  public <T> T call(Duration timeout, Statement<T> statement)
       throws NodeException, InterruptedException {
     return slowly(
-        patience,
+        timeout,
         (there, reply) -> {
           try {
             reply.accept(new Reply.Result<>(statement.on(there)));
@@ -107,8 +107,8 @@ public final class ServerSession implements NodeMonitor.Session {
      *
      * @throws NodeException when it never will be
      */
-    public boolean await(Duration patience) throws NodeException, InterruptedException {
-      Reply<Boolean> answer = answered.await(patience).orElse(null);
+    public boolean await(Duration timeout) throws NodeException, InterruptedException {
+      Reply<Boolean> answer = answered.await(timeout).orElse(null);
       return answer != null && answer.get();
     }
   }
@@ -129,12 +129,11 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   /** Commits something, and returns when that is acknowledged. */
-  public void commit(String what, Duration patience) throws NodeException, InterruptedException {
+  public void commit(String what, Duration timeout) throws NodeException, InterruptedException {
     Commit sent = commit(what);
-    if (!sent.await(patience)) {
+    if (!sent.await(timeout)) {
       close();
-      throw new NodeException(
-          FailureKind.TIMED_OUT, "no answer for " + patience.toMillis() + " ms");
+      throw new NodeException(FailureKind.TIMED_OUT, "no answer for " + timeout.toMillis() + " ms");
     }
   }
 
@@ -154,15 +153,14 @@ public final class ServerSession implements NodeMonitor.Session {
     return answered;
   }
 
-  private <T> T slowly(Duration patience, SlowStatement<T> statement)
+  private <T> T slowly(Duration timeout, SlowStatement<T> statement)
       throws NodeException, InterruptedException {
     Promise<Reply<T>> answered = send(statement);
-    Reply<T> answer = answered.await(patience).orElse(null);
+    Reply<T> answer = answered.await(timeout).orElse(null);
     abandon = null;
     if (answer == null) {
       close();
-      throw new NodeException(
-          FailureKind.TIMED_OUT, "no answer for " + patience.toMillis() + " ms");
+      throw new NodeException(FailureKind.TIMED_OUT, "no answer for " + timeout.toMillis() + " ms");
     }
     return answer.get();
   }
@@ -172,9 +170,9 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   @Override
-  public void awaitDisconnect(Duration patience) throws NodeException, InterruptedException {
+  public void awaitDisconnect(Duration timeout) throws NodeException, InterruptedException {
     failIfClosed();
-    closed.await(patience);
+    closed.await(timeout);
     failIfClosed();
   }
 

@@ -13,7 +13,7 @@ public final class SimulatedControlDatabase {
   public static final String HOST = "control";
 
   /** The data source's socketTimeout. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** How it is with it. */
   public enum Phase {
@@ -47,7 +47,7 @@ public final class SimulatedControlDatabase {
   /** Asks something that changes nothing. */
   public <T> T read(SimulatedProcess asking, Function<ControlTables, T> question)
       throws SimulatedDatabaseException, InterruptedException {
-    return ask(asking, false, question, PATIENCE);
+    return ask(asking, false, question, TIMEOUT);
   }
 
   /**
@@ -57,29 +57,29 @@ public final class SimulatedControlDatabase {
    */
   public <T> T write(SimulatedProcess asking, Function<ControlTables, T> change)
       throws SimulatedDatabaseException, InterruptedException {
-    return write(asking, change, PATIENCE);
+    return write(asking, change, TIMEOUT);
   }
 
   /** Writes for whoever does not wait so long. */
-  public <T> T write(SimulatedProcess asking, Function<ControlTables, T> change, Duration patience)
+  public <T> T write(SimulatedProcess asking, Function<ControlTables, T> change, Duration timeout)
       throws SimulatedDatabaseException, InterruptedException {
-    return ask(asking, true, change, patience);
+    return ask(asking, true, change, timeout);
   }
 
   private <T> T ask(
       SimulatedProcess asking,
       boolean writes,
       Function<ControlTables, T> question,
-      Duration patience)
+      Duration timeout)
       throws SimulatedDatabaseException, InterruptedException {
     asking.call();
     Promise<Answer<T>> answered = new Promise<>(asking);
     network.send(asking.name(), HOST, () -> arrived(asking, writes, question, answered));
     Answer<T> answer =
         answered
-            .await(patience)
+            .await(timeout)
             .orElseThrow(() ->
-                new SimulatedDatabaseException("no answer for " + patience.toMillis() + " ms"));
+                new SimulatedDatabaseException("no answer for " + timeout.toMillis() + " ms"));
     return answer.value().orElseThrow(() -> new SimulatedDatabaseException(answer.failure()));
   }
 

@@ -10,7 +10,7 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
  * cancelled commit waits as failures.
  */
 final class SimulatedClient {
-  private static final long PATIENCE = 2_000_000_000L;
+  private static final long TIMEOUT = 2_000_000_000L;
 
   private final String host;
   private final Scheduler scheduler;
@@ -59,7 +59,7 @@ final class SimulatedClient {
                         insists,
                         acknowledged -> network.send(server.name(), host, () -> answered(mine))),
                 () -> network.send(server.name(), host, () -> answered(mine))));
-    scheduler.afterNanos(PATIENCE, () -> next(mine));
+    scheduler.afterNanos(TIMEOUT, () -> next(mine));
   }
 
   private void answered(int which) {

@@ -1,7 +1,7 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
-import static org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements.requireOne;
+import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOne;
 
 import java.time.Duration;
 import java.util.ArrayList;

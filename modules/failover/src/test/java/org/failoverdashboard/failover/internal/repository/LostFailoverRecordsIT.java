@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,9 +26,9 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   void restoresAndReportsALostTerm() throws SQLException, FailoverLogException {
     Cluster known = cluster().withTerm(7, heir.id());
 
-    assertThat(ledger(first).restoreTerm(known, first.token())).isTrue();
-    assertThat(ledger(first).restoreTerm(known, first.token())).as("a second time").isFalse();
-    assertThat(ledger(first).restoreTerm(known.withTerm(6, old.id()), first.token())).isFalse();
+    assertThat(repository(first).restoreTerm(known, first.token())).isTrue();
+    assertThat(repository(first).restoreTerm(known, first.token())).as("a second time").isFalse();
+    assertThat(repository(first).restoreTerm(known.withTerm(6, old.id()), first.token())).isFalse();
 
     assertThat(number("select term from cluster")).isEqualTo(7);
     assertThat(number("select count(*) from cluster where primary_node = '" + heir.id() + "'"))
@@ -41,10 +41,10 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   void restoresALostTerm() throws FailoverLogException, SQLException {
     Cluster known = cluster().withTerm(3, heir.id());
     second.renew();
-    assertRefused(() -> ledger(second).intendFence(known, old, second.token()));
+    assertRefused(() -> repository(second).intendFence(known, old, second.token()));
     assertThat(number("select term from cluster")).isZero();
 
-    ledger(first).intendFence(known, old, first.token());
+    repository(first).intendFence(known, old, first.token());
 
     assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
         .isEqualTo(3);
@@ -54,7 +54,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   /** A cluster that was switched away from has a term and no primary. */
   @Test
   void restoresATermWithoutAPrimary() throws FailoverLogException, SQLException {
-    ledger(first).adopt(cluster().withTerm(3, null), heir.id(), first.token());
+    repository(first).adopt(cluster().withTerm(3, null), heir.id(), first.token());
 
     assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
         .isEqualTo(4);
@@ -62,50 +62,50 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
   @Test
   void restoresALostFailover() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first);
-    FailoverClaim claim = claim(ledger, first);
-    ledger.recordDetachIntent(claim, Map.of(heir, "host=old"));
+    JdbcFailoverRepository repository = repository(first);
+    FailoverClaim claim = claim(repository, first);
+    repository.recordDetachIntent(claim, Map.of(heir, "host=old"));
     control.execute("delete from failover");
     control.execute("update cluster set term = 0");
     assertThatThrownBy(() ->
-            ledger.claim(claim.id(), claim.incident(), electorate(), decision(), first.token()))
+            repository.claim(claim.id(), claim.incident(), electorate(), decision(), first.token()))
         .as("begun anew by the order that seems to wait again")
         .isInstanceOf(FailoverLogException.class);
 
-    ledger.running(first.token());
+    repository.running(first.token());
 
     assertThat(number("select count(*) from failover where state = 'RUNNING'")).isEqualTo(1);
     assertThat(number("select term from cluster")).isEqualTo(1);
-    assertThat(ledger.progress(claim).upstreams()).containsEntry(heir.id(), "host=old");
+    assertThat(repository.progress(claim).upstreams()).containsEntry(heir.id(), "host=old");
   }
 
   @Test
   void upstreamSurvivesALostFailover() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first);
-    FailoverClaim claim = claim(ledger, first);
-    assertThat(ledger.lastUpstream(heir)).isEmpty();
-    ledger.recordDetachIntent(claim, Map.of(heir, "host=before"));
-    assertThat(ledger.lastUpstream(heir)).isEqualTo("host=before");
+    JdbcFailoverRepository repository = repository(first);
+    FailoverClaim claim = claim(repository, first);
+    assertThat(repository.lastUpstream(heir)).isEmpty();
+    repository.recordDetachIntent(claim, Map.of(heir, "host=before"));
+    assertThat(repository.lastUpstream(heir)).isEqualTo("host=before");
 
     new StandbyUpstreamStore(database, new PlaintextCipher()).save(heir.id(), "host=since");
-    assertThat(ledger.lastUpstream(heir)).isEqualTo("host=since");
+    assertThat(repository.lastUpstream(heir)).isEqualTo("host=since");
 
     control.execute("delete from failover");
-    assertThat(ledger.lastUpstream(heir)).isEqualTo("host=since");
+    assertThat(repository.lastUpstream(heir)).isEqualTo("host=since");
   }
 
   @Test
   void restoresAnEndedFailoverAsEnded() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first);
-    FailoverClaim claim = claim(ledger, first);
-    ledger.publish(claim, heir, true);
-    ledger.completed(claim);
+    JdbcFailoverRepository repository = repository(first);
+    FailoverClaim claim = claim(repository, first);
+    repository.publish(claim, heir, true);
+    repository.completed(claim);
     control.execute("delete from failover");
     control.execute("update cluster set term = 0, primary_node = '" + old.id() + "'");
 
-    ledger.running(first.token());
+    repository.running(first.token());
 
-    assertThat(ledger.rejoinCandidates())
+    assertThat(repository.rejoinCandidates())
         .extracting(RejoinCandidate::node)
         .containsExactly(old.id());
     assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
@@ -116,8 +116,8 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   @Test
   void restoresALostEndRecord() throws FailoverLogException, SQLException {
     List<NodeId> published = new ArrayList<>();
-    JdbcFailoverRepository ledger =
-        ledger(
+    JdbcFailoverRepository repository =
+        repository(
             first,
             new FixedInventory(cluster().withTerm(1, old.id())) {
               @Override
@@ -125,15 +125,15 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
                 published.add(primary);
               }
             });
-    FailoverClaim claim = claim(ledger, first);
-    ledger.publish(claim, heir, true);
-    ledger.completed(claim);
+    FailoverClaim claim = claim(repository, first);
+    repository.publish(claim, heir, true);
+    repository.completed(claim);
     loseAllButTheClaim();
     published.clear();
 
-    assertThat(ledger.running(first.token())).isEmpty();
+    assertThat(repository.running(first.token())).isEmpty();
 
-    assertThat(ledger.rejoinCandidates())
+    assertThat(repository.rejoinCandidates())
         .extracting(RejoinCandidate::node)
         .containsExactly(old.id());
     assertThat(published).containsExactly(heir.id());
@@ -142,69 +142,69 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
   @Test
   void restoresLostStepsBeforeResuming() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger =
-        ledger(first, new FixedInventory(cluster().withTerm(1, old.id())));
-    FailoverClaim claim = claim(ledger, first);
-    ledger.recordDetachIntent(claim, Map.of(heir, "host=old"));
-    ledger.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
-    ledger.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
-    ledger.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
-    FailoverProgress before = ledger.progress(claim);
+    JdbcFailoverRepository repository =
+        repository(first, new FixedInventory(cluster().withTerm(1, old.id())));
+    FailoverClaim claim = claim(repository, first);
+    repository.recordDetachIntent(claim, Map.of(heir, "host=old"));
+    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
+    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    FailoverProgress before = repository.progress(claim);
     assertThat(recovered).as("while nothing is lost").isEmpty();
     loseAllButTheClaim();
 
-    assertThat(ledger.progress(claim)).isEqualTo(before);
+    assertThat(repository.progress(claim)).isEqualTo(before);
     assertThat(before.promoting()).isEqualTo(heir.id());
   }
 
   /** Else the old primary would stay published in its term. */
   @Test
   void doesNotCompleteWhenThePublicationIsLost() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first, new FixedInventory(cluster()));
-    FailoverClaim claim = claim(ledger, first);
-    ledger.publish(claim, heir, true);
+    JdbcFailoverRepository repository = repository(first, new FixedInventory(cluster()));
+    FailoverClaim claim = claim(repository, first);
+    repository.publish(claim, heir, true);
     loseAllButTheClaim();
 
-    assertRefused(() -> ledger.completed(claim));
+    assertRefused(() -> repository.completed(claim));
 
-    assertThat(ledger.running(first.token())).hasSize(1);
+    assertThat(repository.running(first.token())).hasSize(1);
   }
 
   /** That one may have promoted another node. */
   @Test
   void doesNotRestoreAFailoverResumedElsewhere() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first, new FixedInventory(cluster()));
-    FailoverClaim claim = claim(ledger, first);
-    ledger.publish(claim, heir, true);
-    ledger.completed(claim);
+    JdbcFailoverRepository repository = repository(first, new FixedInventory(cluster()));
+    FailoverClaim claim = claim(repository, first);
+    repository.publish(claim, heir, true);
+    repository.completed(claim);
     loseAllButTheClaim();
     first.release();
     second.renew();
-    JdbcFailoverRepository other = ledger(second, new FixedInventory(cluster()));
+    JdbcFailoverRepository other = repository(second, new FixedInventory(cluster()));
     other.recordIntent(
         other.running(second.token()).getFirst(), Map.of(FailoverStep.PROMOTE, List.of(spare)));
     second.release();
     first.renew();
 
-    FailoverClaim running = ledger.running(first.token()).getFirst();
+    FailoverClaim running = repository.running(first.token()).getFirst();
 
-    assertThat(ledger.progress(running).promoting()).isEqualTo(spare.id());
+    assertThat(repository.progress(running).promoting()).isEqualTo(spare.id());
     assertThat(number("select count(new_primary) from failover")).isZero();
   }
 
   @Test
   void restoresAfterRenewingALostLease() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first);
-    claim(ledger, first);
+    JdbcFailoverRepository repository = repository(first);
+    claim(repository, first);
     control.execute(
         "delete from failover",
         "update cluster set term = 0",
         "update lease set expires_at = clock_timestamp()");
-    ledger.running(first.token());
+    repository.running(first.token());
     assertThat(number("select count(*) from failover")).isZero();
 
     first.renew();
-    ledger.running(first.token());
+    repository.running(first.token());
 
     assertThat(number("select count(*) from failover")).isEqualTo(1);
   }
@@ -212,11 +212,11 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   /** People read it on the page of the incident. */
   @Test
   void stepErrorOmitsTheSqlStatement() throws FailoverLogException {
-    JdbcFailoverRepository ledger = ledger(first);
-    FailoverClaim claim = claim(ledger, first);
+    JdbcFailoverRepository repository = repository(first);
+    FailoverClaim claim = claim(repository, first);
     database.setOptions("-c default_transaction_read_only=on");
 
-    assertThatThrownBy(() -> ledger.recordDetachIntent(claim, Map.of(heir, "host=old")))
+    assertThatThrownBy(() -> repository.recordDetachIntent(claim, Map.of(heir, "host=old")))
         .hasMessage(
             "control database error: ERROR: cannot execute INSERT in a read-only transaction");
   }
@@ -230,12 +230,12 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
   @Test
   void doesNotRestoreASupersededFailover() throws FailoverLogException, SQLException {
-    JdbcFailoverRepository ledger = ledger(first);
-    claim(ledger, first);
+    JdbcFailoverRepository repository = repository(first);
+    claim(repository, first);
     control.execute("delete from failover");
     control.execute("update cluster set term = 2");
 
-    ledger.running(first.token());
+    repository.running(first.token());
 
     assertThat(number("select count(*) from failover")).isZero();
     assertThat(number("select term from cluster")).isEqualTo(2);

@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.NOT_LEADING;
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;

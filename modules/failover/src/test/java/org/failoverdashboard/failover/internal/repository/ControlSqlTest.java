@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements.Change;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.Change;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
-import static org.failoverdashboard.failover.internal.ledger.LeaseGuardedStatements.requireOne;
+import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOne;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -59,16 +59,17 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   void quorumChangesAndFailoversExcludeEachOther() throws Exception {
     control.execute("update cluster set version = 0, primary_node = '" + old.id().value() + "'");
     SynchronousQuorum quorum = new SynchronousQuorum(1, old.id(), 1, List.of("heir"), true);
-    assertRefused(() -> ledger(second).recordQuorum(cluster(), quorum, first.token()));
-    ledger(first).recordQuorum(cluster(), quorum, first.token());
-    ledger(first).recordQuorum(cluster(), null, first.token());
+    assertRefused(() -> repository(second).recordQuorum(cluster(), quorum, first.token()));
+    repository(first).recordQuorum(cluster(), quorum, first.token());
+    repository(first).recordQuorum(cluster(), null, first.token());
 
-    assertRefused(() -> ledger(first).recordQuorum(cluster(), quorum, first.token()));
+    assertRefused(() -> repository(first).recordQuorum(cluster(), quorum, first.token()));
     assertRefused(() -> claim(first));
 
     control.execute("update cluster set quorum_revision = 0");
     claim(first);
-    assertRefused(() -> ledger(first).recordQuorum(electorate(1).cluster(), quorum, first.token()));
+    assertRefused(
+        () -> repository(first).recordQuorum(electorate(1).cluster(), quorum, first.token()));
   }
 
   @Test
@@ -147,8 +148,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     ownershipStore.read();
     assertThat(ownershipStore.of(new ClusterId(CLUSTER)).acting()).isTrue();
 
-    ledger(first).publish(claim, heir, true);
-    ledger(first).completed(claim);
+    repository(first).publish(claim, heir, true);
+    repository(first).completed(claim);
     ownershipStore.read();
     assertThat(ownershipStore.of(new ClusterId(CLUSTER)).acting()).isFalse();
   }
@@ -201,12 +202,12 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     second.renew();
 
     assertRefused(
-        () -> ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
-    assertRefused(() -> ledger(first).publish(claim, heir, true));
-    assertRefused(() -> ledger(first).completed(claim));
+        () -> repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
+    assertRefused(() -> repository(first).publish(claim, heir, true));
+    assertRefused(() -> repository(first).completed(claim));
     assertThat(number("select count(*) from failover_step")).isZero();
 
-    ledger(second)
+    repository(second)
         .recordIntent(carriedOnBy(second, claim), Map.of(FailoverStep.PROMOTE, List.of(heir)));
     assertThat(number("select count(*) from failover_step")).isEqualTo(1);
   }
@@ -231,7 +232,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             new ManualFailoverRequest(
                 Actor.person("ops"), "it burns", heir.id(), Set.of("cool-down")));
 
-    ledger(first).claim(UUID.randomUUID(), UUID.randomUUID(), ordered, decision(), first.token());
+    repository(first)
+        .claim(UUID.randomUUID(), UUID.randomUUID(), ordered, decision(), first.token());
 
     assertThat(read(ordered.cluster())).isEqualTo(ordered);
   }
@@ -249,44 +251,44 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void nextLeaderReadsTheProgress() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    ledger(first).recordDetachIntent(claim, Map.of(heir, "host=old"));
-    ledger(first).recordDetachIntent(claim, Map.of(heir, ""));
-    assertThat(ledger(second).progress(claim))
+    repository(first).recordDetachIntent(claim, Map.of(heir, "host=old"));
+    repository(first).recordDetachIntent(claim, Map.of(heir, ""));
+    assertThat(repository(second).progress(claim))
         .isEqualTo(new FailoverProgress(null, false, Map.of(heir.id(), "host=old")));
 
-    ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
 
-    assertThat(ledger(second).progress(claim).promoting()).isEqualTo(heir.id());
+    assertThat(repository(second).progress(claim).promoting()).isEqualTo(heir.id());
   }
 
   @Test
   void publishesToTheInventoryAndRejectsWritesAfterTheEnd() throws FailoverLogException {
     FailoverClaim claim = claim(first);
 
-    ledger(first).publish(claim, heir, true);
-    ledger(first).completed(claim);
+    repository(first).publish(claim, heir, true);
+    repository(first).completed(claim);
 
     assertThat(number("select count(*) from cluster where primary_node = '" + heir.id() + "'"))
         .isEqualTo(1);
-    assertRefused(() -> ledger(first).publish(claim, old, true));
+    assertRefused(() -> repository(first).publish(claim, old, true));
   }
 
   @Test
   void listsTimelinesEndedByALosslessFailover() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    ledger(first).publish(claim, heir, false);
-    ledger(first).publish(claim, heir, true);
-    assertThat(ledger(second).losslessTimelines(cluster().id())).as("still running").isEmpty();
+    repository(first).publish(claim, heir, false);
+    repository(first).publish(claim, heir, true);
+    assertThat(repository(second).losslessTimelines(cluster().id())).as("still running").isEmpty();
 
-    ledger(first).completed(claim);
+    repository(first).completed(claim);
 
-    assertThat(ledger(second).losslessTimelines(cluster().id()))
+    assertThat(repository(second).losslessTimelines(cluster().id()))
         .containsExactly(claim.electorate().timeline());
   }
 
   @Test
   void dryRunStoresNothing() throws FailoverLogException {
-    ledger(first).dryRun(first.token());
+    repository(first).dryRun(first.token());
 
     assertThat(number("select count(*) from failover")).isZero();
     assertThat(number("select term from cluster")).isZero();
@@ -304,9 +306,9 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(first.leading()).isTrue();
     assertThat(first.token()).isGreaterThan(claim.token());
     assertRefused(
-        () -> ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
-    assertRefused(() -> ledger(first).publish(claim, heir, true));
-    assertRefused(() -> ledger(first).adopt(cluster(), heir.id(), claim.token()));
+        () -> repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
+    assertRefused(() -> repository(first).publish(claim, heir, true));
+    assertRefused(() -> repository(first).adopt(cluster(), heir.id(), claim.token()));
     assertThat(number("select count(*) from failover_step")).isZero();
   }
 
@@ -321,17 +323,17 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void rejectsAFenceIntentAfterTheClusterChanged() throws SQLException, FailoverLogException {
     control.execute("update cluster set primary_node = '" + heir.id() + "'");
-    ledger(first).intendFence(cluster(), old, first.token());
-    ledger(first).intendFence(cluster(), old, first.token());
+    repository(first).intendFence(cluster(), old, first.token());
+    repository(first).intendFence(cluster(), old, first.token());
     assertThat(number("select count(*) from stray_fence")).isEqualTo(1);
 
-    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token() + 1));
+    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token() + 1));
     control.execute("update cluster set paused = true");
-    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token()));
+    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token()));
     control.execute("update cluster set paused = false, primary_node = '" + old.id() + "'");
-    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token()));
+    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token()));
     control.execute("update cluster set primary_node = '" + heir.id() + "', term = 1");
-    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token()));
+    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token()));
   }
 
   @Test
@@ -348,18 +350,18 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void listsAnIncidentUntilItIsClosed() throws FailoverLogException {
     RecordedIncident told = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
-    ledger(first).openIncident(told);
-    ledger(first).openIncident(told);
-    assertThat(ledger(second).openIncidents()).containsExactly(told);
+    repository(first).openIncident(told);
+    repository(first).openIncident(told);
+    assertThat(repository(second).openIncidents()).containsExactly(told);
 
-    ledger(second).closeIncident(told.id());
-    assertThat(ledger(first).openIncidents()).isEmpty();
+    repository(second).closeIncident(told.id());
+    assertThat(repository(first).openIncidents()).isEmpty();
   }
 
   /** The lease has to be renewed meanwhile, and somebody told. */
   @Test
   void limitsConnectionsForSimultaneousIncidents() throws SQLException, InterruptedException {
-    JdbcFailoverRepository ledger = ledger(first);
+    JdbcFailoverRepository repository = repository(first);
     RecordedIncident told = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
     List<Thread> telling = new ArrayList<>();
     List<FailoverLogException> refused = Collections.synchronizedList(new ArrayList<>());
@@ -372,7 +374,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             Thread.ofPlatform()
                 .start(() -> {
                   try {
-                    ledger.openIncident(told);
+                    repository.openIncident(told);
                   } catch (FailoverLogException tooLate) {
                     refused.add(tooLate);
                   }
@@ -395,35 +397,35 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void everyInstanceSeesWhichClustersAreFailingOver() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    assertThat(ledger(second).failingOver()).containsExactly(new ClusterId(CLUSTER));
+    assertThat(repository(second).failingOver()).containsExactly(new ClusterId(CLUSTER));
 
-    ledger(first).publish(claim, heir, true);
-    ledger(first).completed(claim);
+    repository(first).publish(claim, heir, true);
+    repository(first).completed(claim);
 
-    assertThat(ledger(second).failingOver()).isEmpty();
+    assertThat(repository(second).failingOver()).isEmpty();
   }
 
   @Test
   void everyInstanceSeesThePromotionTarget() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    assertThat(ledger(second).promoting()).isEmpty();
+    assertThat(repository(second).promoting()).isEmpty();
 
-    ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
 
-    assertThat(ledger(second).promoting())
+    assertThat(repository(second).promoting())
         .containsExactly(Map.entry(new ClusterId(CLUSTER), heir.id()));
   }
 
   @Test
   void marksAFormerPrimaryThatCommitsAwait() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    ledger(first).recordIntent(claim, Map.of(FailoverStep.FENCE, List.of(old)));
-    assertThat(ledger(second).progress(claim).fencing()).isTrue();
-    ledger(first).publish(claim, heir, true);
-    ledger(first).awaitsStandby(claim);
-    ledger(first).completed(claim);
+    repository(first).recordIntent(claim, Map.of(FailoverStep.FENCE, List.of(old)));
+    assertThat(repository(second).progress(claim).fencing()).isTrue();
+    repository(first).publish(claim, heir, true);
+    repository(first).awaitsStandby(claim);
+    repository(first).completed(claim);
 
-    assertThat(ledger(second).rejoinCandidates())
+    assertThat(repository(second).rejoinCandidates())
         .singleElement()
         .satisfies(rejoinCandidate -> assertThat(rejoinCandidate.awaited()).isTrue());
   }
@@ -431,11 +433,11 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void listsAFailedPromotedNodeUntilItRejoins() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
-    ledger(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
-    ledger(first).publish(claim, heir, true);
-    ledger(first).completed(claim);
-    JdbcFailoverRepository reader = ledger(second);
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository(first).publish(claim, heir, true);
+    repository(first).completed(claim);
+    JdbcFailoverRepository reader = repository(second);
     assertThat(reader.rejoinCandidates())
         .extracting(RejoinCandidate::node, RejoinCandidate::passedOver)
         .containsExactlyInAnyOrder(tuple(old.id(), false), tuple(spare.id(), true));
@@ -451,36 +453,36 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void listsAFencedNodeUntilItRejoins() throws FailoverLogException, SQLException {
     control.execute("update cluster set primary_node = '" + old.id() + "'");
-    JdbcFailoverRepository ledger = ledger(first);
-    ledger.adopt(cluster(), heir.id(), first.token());
-    assertThat(ledger.rejoinCandidates()).isEmpty();
+    JdbcFailoverRepository repository = repository(first);
+    repository.adopt(cluster(), heir.id(), first.token());
+    assertThat(repository.rejoinCandidates()).isEmpty();
     Cluster adopted = cluster().withTerm(1, heir.id());
     for (int time = 0; time < 2; time++) {
-      ledger.intendFence(adopted, old, first.token());
+      repository.intendFence(adopted, old, first.token());
 
-      RejoinCandidate left = ledger.rejoinCandidates().getFirst();
+      RejoinCandidate left = repository.rejoinCandidates().getFirst();
       assertThat(left)
           .isEqualTo(
               new RejoinCandidate(null, null, adopted.id(), 1, heir.id(), old.id(), false, false));
-      assertThat(ledger.markRejoined(left)).isTrue();
-      assertThat(ledger.markRejoined(left)).as("a second time").isFalse();
-      assertThat(ledger.rejoinCandidates()).isEmpty();
+      assertThat(repository.markRejoined(left)).isTrue();
+      assertThat(repository.markRejoined(left)).as("a second time").isFalse();
+      assertThat(repository.rejoinCandidates()).isEmpty();
     }
   }
 
   @Test
   void listsAReplacedAndFencedNodeOnce() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    JdbcFailoverRepository ledger = ledger(first);
-    ledger.publish(claim, heir, true);
-    ledger.completed(claim);
-    ledger.intendFence(cluster().withTerm(claim.term(), heir.id()), old, first.token());
+    JdbcFailoverRepository repository = repository(first);
+    repository.publish(claim, heir, true);
+    repository.completed(claim);
+    repository.intendFence(cluster().withTerm(claim.term(), heir.id()), old, first.token());
 
-    RejoinCandidate left = ledger.rejoinCandidates().getFirst();
-    assertThat(ledger.rejoinCandidates()).hasSize(1);
+    RejoinCandidate left = repository.rejoinCandidates().getFirst();
+    assertThat(repository.rejoinCandidates()).hasSize(1);
     assertThat(left.failover()).isEqualTo(claim.id());
-    assertThat(ledger.markRejoined(left)).isTrue();
-    assertThat(ledger.rejoinCandidates()).isEmpty();
+    assertThat(repository.markRejoined(left)).isTrue();
+    assertThat(repository.rejoinCandidates()).isEmpty();
   }
 
   @Test
@@ -494,18 +496,18 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     for (int term = 0; term < 50; term++) {
       first.renew();
       PreFailoverTopology at = electorate(term);
-      JdbcFailoverRepository ledger = ledger(first);
+      JdbcFailoverRepository repository = repository(first);
       FailoverClaim claim =
-          ledger.claim(UUID.randomUUID(), UUID.randomUUID(), at, decision(), first.token());
-      ledger.recordDetachIntent(claim, Map.of(heir, "host=old"));
-      ledger.recordIntent(
+          repository.claim(UUID.randomUUID(), UUID.randomUUID(), at, decision(), first.token());
+      repository.recordDetachIntent(claim, Map.of(heir, "host=old"));
+      repository.recordIntent(
           claim, Map.of(FailoverStep.PROMOTE, List.of(heir), FailoverStep.FENCE, List.of(old)));
-      ledger.publish(claim, heir, true);
-      ledger.completed(claim);
+      repository.publish(claim, heir, true);
+      repository.completed(claim);
       first.renew();
       Cluster after = at.cluster().withTerm(claim.term(), heir.id());
-      ledger.intendFence(after, old, first.token());
-      ledger.intendFollow(after, spare, first.token());
+      repository.intendFence(after, old, first.token());
+      repository.intendFollow(after, spare, first.token());
       new JdbcVoteStore(database, "here")
           .castAndRead(after.id(), old.id(), lost(Diagnosis.Kind.HEALTHY));
     }
@@ -557,31 +559,31 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void unavailableStandbyMissedTheFailoverUntilRepointed() throws FailoverLogException {
     ClusterId orders = cluster().id();
-    JdbcFailoverRepository ledger = ledger(first);
+    JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(first);
-    ledger.publish(claim, heir, true);
-    assertThat(ledger.missedReplacement(orders, old.id(), spare.id())).as("it runs").isFalse();
-    ledger.completed(claim);
+    repository.publish(claim, heir, true);
+    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).as("it runs").isFalse();
+    repository.completed(claim);
 
-    assertThat(ledger.missedReplacement(orders, old.id(), spare.id())).isTrue();
-    assertThat(ledger.missedReplacement(orders, heir.id(), spare.id())).isFalse();
-    assertThat(ledger.missedReplacement(orders, old.id(), old.id())).as("replaced").isFalse();
+    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isTrue();
+    assertThat(repository.missedReplacement(orders, heir.id(), spare.id())).isFalse();
+    assertThat(repository.missedReplacement(orders, old.id(), old.id())).as("replaced").isFalse();
     NodeId added = new NodeId(new UUID(-1, -1));
-    assertThat(ledger.missedReplacement(orders, old.id(), added)).as("since").isFalse();
+    assertThat(repository.missedReplacement(orders, old.id(), added)).as("since").isFalse();
 
-    ledger.intendFollow(cluster().withTerm(claim.term(), heir.id()), spare, first.token());
-    assertThat(ledger.missedReplacement(orders, old.id(), spare.id())).isFalse();
+    repository.intendFollow(cluster().withTerm(claim.term(), heir.id()), spare, first.token());
+    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isFalse();
   }
 
   @Test
   void repointedStandbyDidNotMissTheFailover() throws FailoverLogException {
-    JdbcFailoverRepository ledger = ledger(first);
+    JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(first);
-    ledger.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spare)));
-    ledger.publish(claim, heir, true);
-    ledger.completed(claim);
+    repository.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spare)));
+    repository.publish(claim, heir, true);
+    repository.completed(claim);
 
-    assertThat(ledger.missedReplacement(cluster().id(), old.id(), spare.id())).isFalse();
+    assertThat(repository.missedReplacement(cluster().id(), old.id(), spare.id())).isFalse();
   }
 
   private Diagnosis lost(Diagnosis.Kind kind) {

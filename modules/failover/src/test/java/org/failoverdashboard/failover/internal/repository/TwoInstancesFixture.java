@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.ledger;
+package org.failoverdashboard.failover.internal.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,20 +55,20 @@ abstract class TwoInstancesFixture extends OneCluster {
   }
 
   FailoverClaim claim(LeaderLease lease) throws FailoverLogException {
-    return claim(ledger(lease), lease);
+    return claim(repository(lease), lease);
   }
 
-  FailoverClaim claim(JdbcFailoverRepository ledger, LeaderLease lease)
+  FailoverClaim claim(JdbcFailoverRepository repository, LeaderLease lease)
       throws FailoverLogException {
-    return ledger.claim(
+    return repository.claim(
         UUID.randomUUID(), UUID.randomUUID(), electorate(), decision(), lease.token());
   }
 
-  JdbcFailoverRepository ledger(LeaderLease lease) {
-    return ledger(lease, new FixedInventory());
+  JdbcFailoverRepository repository(LeaderLease lease) {
+    return repository(lease, new FixedInventory());
   }
 
-  JdbcFailoverRepository ledger(LeaderLease lease, FixedInventory inventory) {
+  JdbcFailoverRepository repository(LeaderLease lease, FixedInventory inventory) {
     return new JdbcFailoverRepository(
         database,
         lease.holder(),
