@@ -11,7 +11,9 @@
   <name>Failover Dashboard</name>
 
   <modules>
+    <module>modules/testing/documents</module>
     <module>modules/common</module>
+    <module>modules/jdbc</module>
     <module>modules/regions</module>
     <module>modules/access</module>
     <module>modules/embedded</module>
@@ -24,7 +26,6 @@
     <module>modules/alerting</module>
     <module>modules/client</module>
     <module>db-migrations</module>
-    <!-- Its tests take longest, so it starts first and the others run in parallel. -->
     <module>webapp</module>
     <module>modules/testing/fault-tests</module>
     <module>modules/testing/simulation</module>
@@ -83,10 +84,11 @@
     <test.limit>5 m</test.limit>
     <tests.limit.seconds>4500</tests.limit.seconds>
     <tests.again>1</tests.again>
+    <!-- Holds the data of test servers. ./failover test uses memory if there is enough. -->
+    <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
+    <test.results>${project.build.directory}/failsafe-reports</test.results>
     <!-- Most test code runs too briefly to repay the optimizing compiler, which takes CPU from the servers under test. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jvm.options>
-    <!-- Whether modules leave their integration tests to modules/testing/module-tests. -->
-    <its.apart>false</its.apart>
 
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -120,6 +122,11 @@
       <dependency>
         <groupId>org.failoverdashboard</groupId>
         <artifactId>common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.failoverdashboard</groupId>
+        <artifactId>jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -474,7 +481,10 @@
             <!-- Real servers can be slow on a busy machine. The summary lists tests that needed a rerun. -->
             <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
             <!-- Clients drop idle connections before Liberty does (30 s), so that no request races with the close. -->
-            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options} -Djdk.httpclient.keepalive.timeout=20</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options} -Djdk.httpclient.keepalive.timeout=20 "-Djava.io.tmpdir=${test.tmpdir}"</argLine>
+            <!-- The default order depends on the file system, so a failure might not reproduce. -->
+            <runOrder>alphabetical</runOrder>
+            <summaryFile>${test.results}/failsafe-summary.xml</summaryFile>
             <forkedProcessTimeoutInSeconds>${tests.limit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -594,16 +604,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>apart</id>
-      <modules>
-        <module>modules/testing/module-tests</module>
-      </modules>
-      <properties>
-        <its.apart>true</its.apart>
-      </properties>
-    </profile>
-  </profiles>
 </project>

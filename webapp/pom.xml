@@ -65,6 +65,11 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.failoverdashboard</groupId>
+      <artifactId>jdbc</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.ibm.websphere.appserver.api</groupId>
       <artifactId>com.ibm.websphere.appserver.api.hpel</artifactId>
       <scope>provided</scope>
@@ -387,6 +392,14 @@
                   <artifactId>postgresql</artifactId>
                   <version>${postgresql.driver.version}</version>
                   <destFileName>postgresql.jar</destFileName>
+                  <outputDirectory>${liberty.server}/lib</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.failoverdashboard</groupId>
+                  <artifactId>jdbc</artifactId>
+                  <version>${project.version}</version>
+                  <overWrite>true</overWrite>
+                  <destFileName>failover-jdbc.jar</destFileName>
                   <outputDirectory>${liberty.server}/lib</outputDirectory>
                 </artifactItem>
               </artifactItems>

@@ -14,10 +14,6 @@
   <packaging>jar</packaging>
   <name>Failover Dashboard: alerting</name>
 
-  <properties>
-    <skipITs>${its.apart}</skipITs>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>

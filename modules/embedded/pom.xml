@@ -14,14 +14,14 @@
   <packaging>jar</packaging>
   <name>Failover Dashboard: embedded</name>
 
-  <properties>
-    <skipITs>${its.apart}</skipITs>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
       <artifactId>common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.failoverdashboard</groupId>
+      <artifactId>jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -14,10 +14,6 @@
   <packaging>jar</packaging>
   <name>Failover Dashboard: monitoring</name>
 
-  <properties>
-    <skipITs>${its.apart}</skipITs>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
@@ -37,6 +33,11 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.failoverdashboard</groupId>
+      <artifactId>jdbc</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

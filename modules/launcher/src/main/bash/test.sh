@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Runs the linters and tests. Sourced; needs say.sh, packages.sh, node.sh, maven.sh, REPO and JAVA_HOME.
 
-# Summarizes the Surefire and Failsafe reports: one line per module, the total, then each failure.
+# Summarizes the Surefire and Failsafe reports: one line per module, the total, the slowest classes, then each failure.
 # AGAIN counts integration tests that failed once and passed when run again.
 summary() {
   local since=$1
@@ -29,6 +29,7 @@ summary() {
       tests[module] += attribute("tests"); skipped[module] += attribute("skipped")
       bad = attribute("failures") + attribute("errors"); failed[module] += bad
       seconds[module] += attribute("time")
+      class = attribute("name"); sub(/.*\./, "", class); duration[class] += attribute("time")
     }
     /<testcase / { test = attribute("classname") "." attribute("name") }
     /^ *<(failure|error)[ >]/ { broken[++breaks] = test " (" FILENAME ")" message() }
@@ -42,6 +43,12 @@ summary() {
         t += tests[m]; f += failed[m]; s += skipped[m]; a += again[m]; d += seconds[m]
       }
       printf "%-15s %6d %7d %8d %6d %8d\n", "all", t, f, s, a, d
+      for (i = 1; i <= 10; i++) {
+        longest = 20; slowest = ""
+        for (class in duration) if (duration[class] > longest) { longest = duration[class]; slowest = class }
+        if (slowest) printf "slow: %s, %d s\n", slowest, longest
+        delete duration[slowest]
+      }
       for (i = 1; i <= breaks; i++) print "failed: " broken[i]
       for (test in unsteady) print "passed only when run again: " test unsteady[test]
     }'
@@ -139,18 +146,19 @@ run_linters() {
   echo "ShellCheck and ESLint found no problems."
 }
 
-# prepare_tests [--slow|--all|--long]: installs what the tests of that tier need.
-prepare_tests() {
+# install_test_programs TIER: installs what the integration tests of the tier (default, all or long) need.
+install_test_programs() {
   need "The browser test" chromium chromium-browser google-chrome
   need "The test of metrics" prometheus promtool
   need "The documentation test" curl
   need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
-  [ -n "$1" ] || return 0
+  need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
+  [ "$1" != default ] || return 0
   need "The test of load balancing" haproxy /usr/sbin/haproxy
   need "The test of logical slots" postgresql-client pg_recvlogical
-  need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
   need "The test of DNS updates" knot /usr/sbin/knotd
-  [ "$1" = --long ] || return 0
+  need "The test of repmgr on PostgreSQL 15" postgresql-15-repmgr /usr/lib/postgresql/15/bin/repmgr
+  [ "$1" = long ] || return 0
   need "The test of alerts" prometheus-alertmanager prometheus-alertmanager
   need "The Pgpool-II test" pgpool2 /usr/sbin/pgpool
   need "The proxy test" tinyproxy-bin tinyproxy
@@ -165,43 +173,127 @@ prepare_tests() {
   package
 }
 
-# run_tests [--unit|--lint|--slow|--all|--long|--mutation]: fails if a linter, the build or a test fails.
-run_tests() {
-  local log=$REPO/.failover/logs/test.log started=$REPO/.failover/logs/test.started status=0
-  local phase=verify
-  local -a options
-  case "${1-}" in
-    "") options=("-DexcludedGroups=slow,long") ;;
-    # The phase "test" would put class directories on the class path instead of jars, and Maven would recompile everything.
-    --unit) options=("-DexcludedGroups=slow,long") phase=package ;;
-    --lint)
+# Prints a directory for the data of test servers: in memory if that has 6 GB free and can hold programs.
+test_tmpdir() {
+  if grep ' /dev/shm ' /proc/mounts 2>/dev/null | tail -n 1 | grep -qv noexec &&
+    [ "$(df -Pk /dev/shm | awk 'NR == 2 { print $4 }')" -gt 6000000 ]; then
+    echo /dev/shm
+  else
+    echo "${TMPDIR:-/tmp}"
+  fi
+}
+
+# step NAME TEXT COMMAND...: runs one step with its own log. After a failure, prints the summary and exits.
+step() {
+  local log=$REPO/.failover/logs/test-$1.log
+  progress "$2" "$log" "${@:3}" && return
+  grep -q -E 'There (are|were) test failures|Failed to execute goal .*(surefire|failsafe)' "$log" || explain_failure "$log"
+  summary "$REPO/.failover/logs/test.started"
+  die "" "Tests failed. See $log"
+}
+
+# Runs Maven goals on the last build, and writes only reports. Maven needs the phase "compile" to find the modules' classes.
+maven_on_build() {
+  maven -Dmaven.main.skip -Dmaven.resources.skip -Dspotless.check.skip -Denforcer.skip "-Dtest.tmpdir=$(test_tmpdir)" \
+    -D{surefire,failsafe}.failIfNoSpecifiedTests=false --fail-at-end compile "$@"
+}
+
+# unit_tests PATTERN OPTION...
+unit_tests() {
+  maven_on_build surefire:test "-Dtest=$1" "${@:2}"
+}
+
+# integration_tests PATTERN OPTION...: all modules run before the verdict. They share one result file, which is new for each call.
+integration_tests() {
+  local results status=0
+  results=$(mktemp -d)
+  maven_on_build failsafe:integration-test "-Dit.test=$1" "-Dtest.results=$results" "${@:2}" &&
+    maven -pl modules/common failsafe:verify "-Dtest.results=$results" || status=$?
+  rm -r "$results"
+  return "$status"
+}
+
+# side_by_side FUNCTION PATTERN OTHER_PATTERN OPTION...: runs two sets of tests at once, one for each core.
+side_by_side() {
+  local first status=0
+  "$1" "$2" "${@:4}" &
+  first=$!
+  "$1" "$3" "${@:4}" || status=$?
+  wait "$first" && return "$status"
+}
+
+# run_stage STAGE OPTION...: EXCLUDED lists the tags to leave out.
+run_stage() {
+  case $1 in
+    lint)
       run_linters
-      return
+      step documents "Checking the documents" maven -pl modules/testing/documents test
       ;;
-    --slow) options=(-Dgroups=slow -DexcludedGroups=long) ;;
-    --all) options=(-DexcludedGroups=long) ;;
-    --long) options=(-DexcludedGroups= "-Dtest.limit=12 h" -Dtests.limit.seconds=0) ;;
+    build)
+      step build "Building" maven -T 2 -DskipTests pre-integration-test
+      touch -r "$REPO/.failover/logs/test.started" "$BUILT"
+      ;;
+    logic)
+      step logic "Running the logic tests" side_by_side unit_tests '**/simulation/**/*Test' '*Test,!**/simulation/**' \
+        "-DexcludedGroups=$EXCLUDED" "${@:2}"
+      ;;
+    functional)
+      step functional "Running the functional tests" side_by_side integration_tests '**/web/**/*IT' '*IT,!**/web/**' \
+        "-DexcludedGroups=fault,$EXCLUDED" "${@:2}"
+      ;;
+    faults) step faults "Running the fault tests" integration_tests '*IT' "-DexcludedGroups=!fault,$EXCLUDED" "${@:2}" ;;
+  esac
+}
+
+# run_one_class CLASS[#METHOD]: builds only the modules that the class needs, and runs it whatever its tags.
+run_one_class() {
+  local modules unit=$1 integration=none phase=package
+  modules=$(cd "$REPO" && find modules webapp db-migrations -path "*/src/test/*/${1%%#*}.java" | sed 's|/src/test/.*||' | paste -sd, -)
+  [ -n "$modules" ] || die "There is no test class named '${1%%#*}'. Use its name without the package, such as TwoNodesIT."
+  if [[ ${1%%#*} = *IT ]]; then
+    unit=none integration=$1 phase=verify
+    install_test_programs all
+    # These tests start the launcher or the server, which are not among their Maven dependencies.
+    [[ ! $modules =~ webapp|launcher|bench ]] || modules+=,webapp,modules/launcher
+  fi
+  step class "Running $1" maven -T 2 -pl "$modules" -am "-Dtest=$unit" "-Dit.test=$integration" -DexcludedGroups= \
+    "-Dtest.tmpdir=$(test_tmpdir)" -D{surefire,failsafe}.failIfNoSpecifiedTests=false "$phase"
+  summary "$REPO/.failover/logs/test.started" | awk '{ print } $1 == "all" && $2 > 0 { ran = 1 } END { exit !ran }' ||
+    die "No test matches '$1'. Check the method name."
+}
+
+# run_tests [OPTION|CLASS]: runs the stages, cheapest first, and stops after the first that fails.
+run_tests() {
+  local stage stages="lint build logic functional faults" tier=all EXCLUDED=long
+  local usage="Usage: ./failover test [--lint|--unit|--logic|--functional|--faults|--slow|--all|--long|--mutation|CLASS]"
+  local -a options=(--no-transfer-progress)
+  [ $# -le 1 ] || die "$usage"
+  case "${1-}" in
+    "") tier=default EXCLUDED=slow,long ;;
+    --lint) stages=lint ;;
+    --unit) stages="build logic" EXCLUDED=slow,long ;;
+    --logic | --functional | --faults) stages="build ${1#--}" ;;
+    --slow) options+=(-Dgroups=slow) ;;
+    --all) ;;
+    --long) tier=long EXCLUDED=no-tag options+=("-Dtest.limit=12 h" -Dtests.limit.seconds=0) ;;
     --mutation)
       run_mutations
       return
       ;;
-    *) die "Unknown option '$1'. Usage: ./failover test [--unit|--lint|--slow|--all|--long|--mutation]" ;;
+    -*) die "Unknown option '$1'. $usage" ;;
+    *) stages= ;;
   esac
   maven_is_possible
   find_node
-  if [ "$phase" = verify ]; then
-    run_linters
-    prepare_tests "${1-}"
-  fi
   mkdir -p "$REPO/.failover/logs"
-  touch "$started"
-  progress "Building and testing" "$log" maven -T 2 -Papart "${options[@]}" --fail-at-end "$phase" || status=$?
-  summary "$started"
-  if [ "$status" != 0 ]; then
-    if ! grep -q -E 'There (are|were) test failures|Failed to execute goal .*(surefire|failsafe)' "$log"; then
-      explain_failure "$log"
-    fi
-    die "" "Tests failed. See $log"
+  touch "$REPO/.failover/logs/test.started"
+  if [ -z "$stages" ]; then
+    run_one_class "$1"
+    return
   fi
-  touch -r "$started" "$BUILT"
+  for stage in $stages; do
+    [[ $stage != build || ! $stages =~ functional|faults ]] || install_test_programs "$tier"
+    run_stage "$stage" "${options[@]}"
+  done
+  summary "$REPO/.failover/logs/test.started"
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** The classes that go into the WAR: of the modules and the web application. */
 final class ProductClasses {
   private static final Pattern ELSEWHERE =
-      Pattern.compile(".*/org/failoverdashboard/(lab|embedded|fixtures|client)/.*");
+      Pattern.compile(".*/org/failoverdashboard/(lab|embedded|fixtures|client|jdbc)/.*");
 
   private static final JavaClasses CLASSES = importClasses();
 

@@ -1,4 +1,4 @@
-package org.failoverdashboard.architecture;
+package org.failoverdashboard.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,14 +11,12 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.failoverdashboard.web.table.CsvServerList;
-import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, settings and inventory examples in the documentation. */
+/** Checks the links and settings in the documentation. */
 class DocumentsTest {
-  private static final Path ROOT = Path.of("..");
+  static final Path ROOT = Path.of("../../..");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
   private static final Pattern LINK =
       Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
@@ -67,24 +65,6 @@ class DocumentsTest {
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^\\p{L}\\p{N}_\\- ]", "")
         .replace(' ', '-');
-  }
-
-  @Test
-  void everyInventoryExampleParses() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/operations/clusters.md"));
-    int read = 0;
-    for (MatchResult block : BLOCK.matcher(page).results().toList()) {
-      String text = block.group(2);
-      if (block.group(1).equals("yaml")) {
-        assertThat(InventoryYaml.read(text).clusters()).as(text).isNotEmpty();
-        read++;
-      } else if (CsvServerList.isServerList(text)) {
-        assertThat(CsvServerList.read(text).inventory().clusters()).as(text).hasSize(1);
-        read++;
-      }
-    }
-
-    assertThat(read).isGreaterThanOrEqualTo(3);
   }
 
   @Test

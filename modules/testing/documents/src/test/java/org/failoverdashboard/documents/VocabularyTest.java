@@ -1,4 +1,4 @@
-package org.failoverdashboard.architecture;
+package org.failoverdashboard.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,14 +35,14 @@ class VocabularyTest {
   @Test
   void manualUsesStandardTerms() throws IOException {
     assertThat(DocumentsTest.pages())
-        .filteredOn(page -> !page.startsWith("../docs/development/adr"))
+        .filteredOn(page -> !page.startsWith(DocumentsTest.ROOT.resolve("docs/development/adr")))
         .hasSizeGreaterThan(20)
         .allSatisfy(page -> assertThat(inMarkdown(Files.readString(page))).isEmpty());
   }
 
   @Test
   void templatesUseStandardTerms() throws IOException {
-    try (Stream<Path> files = Files.walk(Path.of("src/main/webapp"))) {
+    try (Stream<Path> files = Files.walk(DocumentsTest.ROOT.resolve("webapp/src/main/webapp"))) {
       assertThat(files.filter(file -> file.toString().endsWith(".xhtml")))
           .hasSizeGreaterThan(20)
           .allSatisfy(page -> assertThat(inTemplate(Files.readString(page))).isEmpty());
