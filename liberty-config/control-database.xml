@@ -8,10 +8,7 @@
   <variable name="failover.db.owner.user" defaultValue="${failover.db.user}"/>
   <variable name="failover.db.owner.password" defaultValue="${failover.db.password}"/>
 
-  <!--
-    The launcher sets these for a host list (ControlDatabaseHosts). With the long hostRecheckSeconds below, the driver skips
-    an unreachable host for as long as the known primary works. It tries all hosts again when that one fails.
-  -->
+  <!-- The launcher sets these for a host list (ControlDatabaseHosts). All timeouts apply to each host. -->
   <variable name="control.db.servers" defaultValue="${failover.db.host}"/>
   <variable name="control.db.last.port" defaultValue="${failover.db.port}"/>
   <variable name="control.db.server.type" defaultValue="any"/>
@@ -31,18 +28,20 @@
   <variable name="failover.db.ca.file" defaultValue=""/>
 
   <library id="postgresql" name="PostgreSQL driver">
-    <fileset dir="${server.config.dir}/lib" includes="postgresql.jar"/>
+    <fileset dir="${server.config.dir}/lib" includes="postgresql.jar failover-jdbc.jar"/>
   </library>
+  <jdbcDriver id="controlDriver" libraryRef="postgresql"
+              javax.sql.ConnectionPoolDataSource="org.failoverdashboard.jdbc.MultiHostDataSource"/>
 
   <!--
     Timeouts are short so that callers fail fast when the control database is unavailable. Connections are validated before
-    use, so a database restart causes no errors. Inject this with shareable = false: a shareable connection stays bound to
+    use, except as RecentUseValidation describes. Inject this with shareable = false: a shareable connection stays bound to
     its thread until the thread's work ends, and supervisor threads never end. The statement cache holds all periodic
     queries; with the default of 10 they evict each other.
   -->
   <dataSource id="control" jndiName="jdbc/control" isolationLevel="TRANSACTION_READ_COMMITTED" validationTimeout="2s"
-              statementCacheSize="100">
-    <jdbcDriver libraryRef="postgresql"/>
+              statementCacheSize="100"
+              type="javax.sql.ConnectionPoolDataSource" jdbcDriverRef="controlDriver">
     <connectionManager minPoolSize="2" maxPoolSize="${failover.db.connections}" connectionTimeout="2s" maxIdleTime="10m"
                        agedTimeout="10m" purgePolicy="EntirePool"/>
     <!--
@@ -55,7 +54,6 @@
         serverName="${control.db.servers}"
         portNumber="${control.db.last.port}"
         targetServerType="${control.db.server.type}"
-        hostRecheckSeconds="86400"
         databaseName="${failover.db.name}"
         user="${failover.db.user}"
         password="${failover.db.password}"
@@ -70,14 +68,13 @@
   </dataSource>
 
   <!-- Always opens a new connection, to find the server that the address is currently routed to. -->
-  <dataSource id="controlUnpooled" jndiName="jdbc/control-unpooled" isolationLevel="TRANSACTION_READ_COMMITTED">
-    <jdbcDriver libraryRef="postgresql"/>
+  <dataSource id="controlUnpooled" jndiName="jdbc/control-unpooled" isolationLevel="TRANSACTION_READ_COMMITTED"
+              type="javax.sql.ConnectionPoolDataSource" jdbcDriverRef="controlDriver">
     <connectionManager minPoolSize="0" maxPoolSize="2" connectionTimeout="2s" agedTimeout="0"/>
     <properties.postgresql
         serverName="${control.db.servers}"
         portNumber="${control.db.last.port}"
         targetServerType="${control.db.server.type}"
-        hostRecheckSeconds="86400"
         databaseName="${failover.db.name}"
         user="${failover.db.user}"
         password="${failover.db.password}"
@@ -94,14 +91,13 @@
     Runs migrations and grants privileges to the application user; defaults to that user. It is used only at startup, so no
     connection is kept. Migration time depends on the amount of data.
   -->
-  <dataSource id="controlOwner" jndiName="jdbc/control-owner" isolationLevel="TRANSACTION_READ_COMMITTED">
-    <jdbcDriver libraryRef="postgresql"/>
+  <dataSource id="controlOwner" jndiName="jdbc/control-owner" isolationLevel="TRANSACTION_READ_COMMITTED"
+              type="javax.sql.ConnectionPoolDataSource" jdbcDriverRef="controlDriver">
     <connectionManager minPoolSize="0" maxPoolSize="4" connectionTimeout="2s" maxIdleTime="20s" reapTime="20s"/>
     <properties.postgresql
         serverName="${control.db.servers}"
         portNumber="${control.db.last.port}"
         targetServerType="${control.db.server.type}"
-        hostRecheckSeconds="86400"
         databaseName="${failover.db.name}"
         user="${failover.db.owner.user}"
         password="${failover.db.owner.password}"

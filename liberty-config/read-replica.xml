@@ -20,6 +20,7 @@
         connectTimeout="2s"
         loginTimeout="2s"
         socketTimeout="5s"
+        socketFactory="org.failoverdashboard.jdbc.PromptCloseSockets"
         tcpKeepAlive="true"
         readOnly="true"
         prepareThreshold="${failover.db.prepare.threshold}"

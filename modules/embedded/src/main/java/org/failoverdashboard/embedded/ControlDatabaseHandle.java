@@ -9,6 +9,7 @@ import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.jdbc.MultiHostDataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -144,7 +145,7 @@ public final class ControlDatabaseHandle implements AutoCloseable {
 
   private static PGSimpleDataSource source(
       String host, String port, String name, String user, String password) {
-    PGSimpleDataSource source = new PGSimpleDataSource();
+    PGSimpleDataSource source = new MultiHostDataSource();
     ControlDatabaseHosts.of(host, port).configure(source);
     source.setDatabaseName(name);
     source.setUser(user);

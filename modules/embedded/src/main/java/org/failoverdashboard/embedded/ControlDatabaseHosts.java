@@ -10,18 +10,17 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * The servers of {@code FAILOVER_DB_HOST}: one host, or a list in which the driver finds the
- * primary.
- */
+/** The servers of {@code FAILOVER_DB_HOST}: one host, or a list that includes the primary. */
 public record ControlDatabaseHosts(List<HostPort> servers) {
   public static final String FORM = "a host, or a list such as db1,db2:5433,[2001:db8::3]:5432";
 
   private static final Pattern SERVER = Pattern.compile("(\\[[\\w:.%]+]|[\\w.-]+)(?::(\\d{1,5}))?");
   private static final Pattern BARE_IPV6 = Pattern.compile("(\\p{XDigit}{0,4}:){2}[\\w:.%]*");
 
-  /** The connectTimeout in {@code control-database.xml}. */
-  private static final int SECONDS_PER_SERVER = 2;
+  /**
+   * A login with TLS takes about eight round trips, and the primary may be on another continent.
+   */
+  private static final String LIST_LOGIN_TIMEOUT = "4s";
 
   /**
    * @param defaultPort for hosts without a port
@@ -79,7 +78,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
         "CONTROL_DB_SERVERS", list.substring(0, list.lastIndexOf(':')),
         "CONTROL_DB_LAST_PORT", Integer.toString(hosts.servers.getLast().port()),
         "CONTROL_DB_SERVER_TYPE", hosts.serverType(),
-        "CONTROL_DB_LOGIN_TIMEOUT", SECONDS_PER_SERVER * hosts.servers.size() + "s");
+        "CONTROL_DB_LOGIN_TIMEOUT", hosts.servers.size() > 1 ? LIST_LOGIN_TIMEOUT : "2s");
   }
 
   /** A single server stays readable while it is read-only. */

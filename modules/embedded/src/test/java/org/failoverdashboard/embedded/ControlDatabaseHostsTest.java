@@ -28,7 +28,7 @@ class ControlDatabaseHostsTest {
         .isEqualTo(command.getUrl())
         .startsWith("jdbc:postgresql://db1:6000,db2:5433,[::1]:6000,[2001:db8::3]:7/")
         .contains("targetServerType=primary");
-    assertThat(variables).containsEntry("CONTROL_DB_LOGIN_TIMEOUT", "8s");
+    assertThat(variables).containsEntry("CONTROL_DB_LOGIN_TIMEOUT", "4s");
   }
 
   @Test

@@ -31,10 +31,9 @@ public record ConnectionSetting(String client, String text, String note) {
             "libpq", uri, "For psql, psycopg and other drivers based on libpq. " + fenced),
         new ConnectionSetting(
             "JDBC",
-            "jdbc:postgresql://"
-                + hosts
-                + "/DATABASE?user=USER&targetServerType=primary&connectTimeout=2&hostRecheckSeconds=1",
-            "In this driver, primary skips a fenced former primary."),
+            jdbcUrl(hosts),
+            "Use a pool that retries, and keep loadBalanceHosts. Since driver 42.7.11, an attempt fails if it meets"
+                + " an unresponsive host first. In this driver, primary skips a fenced former primary."),
         new ConnectionSetting(
             "Npgsql",
             "Host="
@@ -63,6 +62,17 @@ public record ConnectionSetting(String client, String text, String note) {
             ignore_startup_parameters = extra_float_digits
             """,
             "Connects through HAProxy on the same host. Add it to the cluster's poolers, so that switchovers pause it."));
+  }
+
+  /**
+   * The random order lets a retry reach the primary before an unresponsive host uses up the shared
+   * timeout.
+   */
+  public static String jdbcUrl(String hosts) {
+    return "jdbc:postgresql://"
+        + hosts
+        + "/DATABASE?user=USER&targetServerType=primary&loadBalanceHosts=true"
+        + "&connectTimeout=3&loginTimeout=4&hostRecheckSeconds=10";
   }
 
   private static String haproxy(Cluster cluster, int agentPort) {

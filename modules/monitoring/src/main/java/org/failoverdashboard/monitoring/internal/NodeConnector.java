@@ -15,6 +15,7 @@ import java.util.Properties;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.SessionSettings;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.jdbc.PromptCloseSockets;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -105,6 +106,7 @@ final class NodeConnector {
     properties.setProperty("password", credentials.password());
     properties.setProperty("connectTimeout", seconds(SHORTEST));
     properties.setProperty("socketTimeout", seconds(timeout));
+    properties.setProperty("socketFactory", PromptCloseSockets.class.getName());
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("ApplicationName", "failover-dashboard");
     properties.setProperty("assumeMinServerVersion", "13");

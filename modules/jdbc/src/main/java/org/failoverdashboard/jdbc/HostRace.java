@@ -1,0 +1,72 @@
+package org.failoverdashboard.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Connects to several hosts at once, keeps the first connection and collects the errors. */
+final class HostRace {
+  /** Connects to one host within a limited time. */
+  @FunctionalInterface
+  interface Connector {
+    Connection connect(String host) throws SQLException;
+  }
+
+  private static final String UNABLE_TO_CONNECT = "08001";
+
+  private final Connector connector;
+  private final Map<String, SQLException> failures = new ConcurrentSkipListMap<>();
+
+  HostRace(Connector connector) {
+    this.connector = connector;
+  }
+
+  /** Returns null if every host fails. */
+  @Nullable Connection first(List<String> hosts) {
+    CompletableFuture<Optional<Connection>> winner = new CompletableFuture<>();
+    AtomicInteger running = new AtomicInteger(hosts.size());
+    for (String host : hosts) {
+      Thread.ofPlatform()
+          .daemon()
+          .name("connect-" + host)
+          .start(() -> {
+            try {
+              Connection connection = connector.connect(host);
+              if (!winner.complete(Optional.of(connection))) {
+                connection.close();
+              }
+            } catch (SQLException failure) {
+              failures.put(host, failure);
+            } finally {
+              if (running.decrementAndGet() == 0) {
+                winner.complete(Optional.empty());
+              }
+            }
+          });
+    }
+    return winner.join().orElse(null);
+  }
+
+  /**
+   * Prefers a wrong login (SQLSTATE class 28) or database name (3D), which callers must not treat
+   * as an outage.
+   */
+  SQLException failure() {
+    return failures.values().stream()
+        .filter(failure -> String.valueOf(failure.getSQLState()).matches("(28|3D)..."))
+        .findFirst()
+        .orElseGet(() ->
+            new SQLException(
+                failures.entrySet().stream()
+                    .map(host -> host.getKey() + ": " + host.getValue().getMessage())
+                    .collect(Collectors.joining("; ", "No host accepts writes. ", "")),
+                UNABLE_TO_CONNECT));
+  }
+}

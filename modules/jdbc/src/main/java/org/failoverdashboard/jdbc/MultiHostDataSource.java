@@ -1,0 +1,96 @@
+package org.failoverdashboard.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.ConnectionPoolDataSource;
+import javax.sql.PooledConnection;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGPooledConnection;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * A data source whose timeouts apply to each host. Since 42.7.11 the driver shares one connect
+ * timeout among all hosts, so one unresponsive host hides the others (pgjdbc issue 4084).
+ *
+ * <p>It uses the host of the previous connection while that works. Otherwise it tries all hosts at
+ * once.
+ */
+public final class MultiHostDataSource extends PGSimpleDataSource
+    implements ConnectionPoolDataSource {
+  private static final long serialVersionUID = 1;
+  private static final String SCHEME = "jdbc:postgresql://";
+
+  /** By host list, so that all pools of a process learn of a new primary together. */
+  private static final Map<List<String>, String> LAST_HOST = new ConcurrentHashMap<>();
+
+  public MultiHostDataSource() {
+    setSocketFactory(PromptCloseSockets.class.getName());
+  }
+
+  @Override
+  public PooledConnection getPooledConnection() throws SQLException {
+    return getPooledConnection(getUser(), getPassword());
+  }
+
+  @Override
+  public PooledConnection getPooledConnection(@Nullable String user, @Nullable String password)
+      throws SQLException {
+    return new PGPooledConnection(
+        RecentUseValidation.wrap(getConnection(user, password), System::nanoTime), true);
+  }
+
+  @Override
+  public Connection getConnection(@Nullable String user, @Nullable String password)
+      throws SQLException {
+    // Liberty sets the whole list as one server name, so only the URL has the separate hosts.
+    String[] url = getUrl().substring(SCHEME.length()).split("/", 2);
+    List<String> hosts = List.of(url[0].split(",", -1));
+    if (hosts.size() == 1) {
+      return super.getConnection(user, password);
+    }
+    HostRace race =
+        new HostRace(host -> {
+          Connection connection = connect(SCHEME + host + "/" + url[1], user, password);
+          LAST_HOST.putIfAbsent(hosts, host);
+          return connection;
+        });
+    List<String> remaining = new ArrayList<>(hosts);
+    String last = LAST_HOST.get(hosts);
+    if (last != null) {
+      Connection connection = race.first(List.of(last));
+      if (connection != null) {
+        return connection;
+      }
+      LAST_HOST.remove(hosts, last);
+      remaining.remove(last);
+    }
+    Connection connection = race.first(remaining);
+    if (connection == null) {
+      throw race.failure();
+    }
+    return connection;
+  }
+
+  /**
+   * Limits each read during the login. Otherwise every attempt on a frozen host would keep a
+   * thread.
+   */
+  private Connection connect(String url, @Nullable String user, @Nullable String password)
+      throws SQLException {
+    PGSimpleDataSource host = new PGSimpleDataSource();
+    host.setUrl(url);
+    host.setSocketTimeout(getConnectTimeout());
+    Connection connection = host.getConnection(user, password);
+    try {
+      connection.setNetworkTimeout(Runnable::run, getSocketTimeout() * 1_000);
+      return connection;
+    } catch (SQLException failure) {
+      connection.close();
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package org.failoverdashboard.jdbc;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import javax.net.SocketFactory;
+
+/**
+ * Sockets for the driver whose TLS layer closes without waiting for the server. The JDK otherwise
+ * reads once more before it closes ({@code SSLSocketInputRecord.deplete}), which doubles every
+ * timeout on an unresponsive server.
+ */
+public class PromptCloseSockets extends SocketFactory {
+  @Override
+  public Socket createSocket() {
+    return new Socket() {
+      /** Only the TLS layer calls this, as its first step of closing. */
+      @Override
+      public void shutdownOutput() throws IOException {
+        setSoTimeout(1);
+        super.shutdownOutput();
+      }
+    };
+  }
+
+  @Override
+  public Socket createSocket(String host, int port) {
+    throw unsupported();
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port) {
+    throw unsupported();
+  }
+
+  @Override
+  public Socket createSocket(String host, int port, InetAddress local, int localPort) {
+    throw unsupported();
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
+    throw unsupported();
+  }
+
+  private static UnsupportedOperationException unsupported() {
+    return new UnsupportedOperationException("The driver creates only unconnected sockets.");
+  }
+}
