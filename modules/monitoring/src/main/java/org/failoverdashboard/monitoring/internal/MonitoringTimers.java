@@ -19,6 +19,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.threads.CarrierThreadGuard;
 import org.failoverdashboard.common.time.PeriodicLoop;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly.MonitoringTask;
@@ -45,6 +46,10 @@ public class MonitoringTimers {
   /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
+    loops.add(
+        new PeriodicLoop(
+                "carrier-guard", CarrierThreadGuard.INTERVAL, new CarrierThreadGuard(), time)
+            .start(Thread.ofPlatform().daemon().factory()));
     for (MonitoringTask monitoringTask : MonitoringTask.values()) {
       if (monitoringTask.every().toMillis() < 1_000) {
         Runnable task = () -> monitoring.perform(monitoringTask);
