@@ -185,9 +185,23 @@ public final class KeepaliveRequester {
    */
   private void requestKeepalive(ClusterId cluster, Node standby, Duration timeout, Duration counted)
       throws NodeException, InterruptedException {
-    String written = awaitOthers(cluster, standby, timeout);
+    long begun = time.nanoTime();
+    String written = standbys.timeout(standby);
+    // Another instance is checking. Wait until it restores the original value, unless it has
+    // stopped.
+    while (isOurs(written)
+        && !own.containsKey(standby.id())
+        && time.nanoTime() - begun < timeout.multipliedBy(2).toNanos()) {
+      time.sleep(POLL_INTERVAL);
+      written = standbys.timeout(standby);
+      if (standbys.probe(cluster, standby).filter(KeepaliveRequester::hasLostStream).isPresent()) {
+        // A second check would only occupy the connection that the failover needs.
+        return;
+      }
+    }
     if (!isOurs(written)) {
-      own.compute(standby.id(), (id, before) -> written);
+      String original = written;
+      own.compute(standby.id(), (id, before) -> original);
     }
     boolean heard;
     try {
@@ -205,19 +219,8 @@ public final class KeepaliveRequester {
     }
   }
 
-  /** Waits for another instance's check to restore the original value, unless it has stopped. */
-  private @Nullable String awaitOthers(ClusterId cluster, Node standby, Duration timeout)
-      throws NodeException, InterruptedException {
-    long begun = time.nanoTime();
-    String written = standbys.timeout(standby);
-    while (isOurs(written)
-        && !own.containsKey(standby.id())
-        && time.nanoTime() - begun < timeout.multipliedBy(2).toNanos()) {
-      time.sleep(POLL_INTERVAL);
-      standbys.probe(cluster, standby);
-      written = standbys.timeout(standby);
-    }
-    return written;
+  private static boolean hasLostStream(ServerState standby) {
+    return standby.receiver() == null || !standby.receiver().streaming();
   }
 
   private static boolean isOurs(@Nullable String written) {

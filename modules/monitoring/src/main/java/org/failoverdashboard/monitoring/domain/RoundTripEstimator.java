@@ -39,6 +39,9 @@ public final class RoundTripEstimator {
 
   private static final Duration SHORTEST = Duration.ofMillis(100);
 
+  /** The time that a primary gets to respond, beyond the network delay. */
+  private static final Duration MARGIN = Duration.ofMillis(500);
+
   private record Way(NodeId primary, NodeId standby) {}
 
   private record Measured(Duration roundTrip, long atNanos) {
@@ -72,14 +75,16 @@ public final class RoundTripEstimator {
 
   /**
    * Returns the {@code wal_receiver_timeout} for checking an unresponsive primary: half the silence
-   * limit plus three round trips.
+   * limit, or longer if three round trips and a margin need it.
    */
   public Duration receiverTimeout(ClusterObservations seen, Node standby, long nowNanos) {
     Duration near = seen.cluster().policy().silenceLimit().dividedBy(2);
+    Duration margin = Collections.min(List.of(near, MARGIN));
     Duration wanted =
         seen.primary()
             .flatMap(primary -> between(primary.node(), standby, nowNanos))
-            .map(roundTrip -> near.plus(roundTrip.multipliedBy(3)))
+            .map(
+                roundTrip -> Collections.max(List.of(near, margin.plus(roundTrip.multipliedBy(3)))))
             .orElse(UNMEASURED);
     return Collections.max(List.of(SHORTEST, Collections.min(List.of(wanted, LONGEST))));
   }

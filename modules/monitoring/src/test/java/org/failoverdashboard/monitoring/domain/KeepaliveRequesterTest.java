@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.monitoring.ServerStates.connectingStandby;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
 
 import java.time.Duration;
@@ -83,6 +84,18 @@ class KeepaliveRequesterTest {
   }
 
   /** Only the other instance knows the original value. */
+  @Test
+  void doesNotRepeatACheckThatEndedTheStream() throws Exception {
+    standby.written = "1000000us";
+    standby.putBack = "5min";
+    standby.says = connectingStandby("0/1000");
+
+    timeouts.observed(silent());
+    standby.doAll();
+
+    assertThat(standby.read).isNull();
+  }
+
   @Test
   void keepsValueRestoredByAnotherInstance() throws Exception {
     standby.written = "1000000us";

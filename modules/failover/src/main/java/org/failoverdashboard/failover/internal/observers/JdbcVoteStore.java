@@ -26,13 +26,16 @@ public final class JdbcVoteStore implements Voters {
   /** A vote older than this, by the database's clock, no longer counts. */
   private static final Duration FRESH = Duration.ofSeconds(2);
 
+  /**
+   * A vote is repeated until it is obsolete, so its commit does not wait for a disk or a standby.
+   */
   private static final String CAST_AND_READ =
       """
       with cast_now as (
         insert into vote (cluster_id, observer, about, diagnosis) values (?, ?, ?, ?)
         on conflict (cluster_id, observer, about)
           do update set diagnosis = excluded.diagnosis, cast_at = clock_timestamp()
-        returning observer, diagnosis)
+        returning observer, diagnosis, set_config('synchronous_commit', 'off', true))
       select observer, diagnosis from cast_now
       union all
       select observer, diagnosis from vote

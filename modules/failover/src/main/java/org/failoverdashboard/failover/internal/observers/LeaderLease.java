@@ -19,19 +19,32 @@ import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 public final class LeaderLease extends LocalLeaseState {
   public static final String NAME = "leader";
 
+  /**
+   * A lock lasts until a synchronous standby confirms the commit, so only a change of leader takes
+   * one that blocks failover steps. A follower's shared lock is still a write, which shows that the
+   * database can commit.
+   */
   private static final String RENEW =
       """
-      insert into lease as held (name, holder, token, expires_at)
-      values (?, ?, 1, clock_timestamp() + ? * interval '1 ms')
-      on conflict (name) do update
-        set holder = excluded.holder,
-            token = case when held.holder = excluded.holder
-                          and held.expires_at > clock_timestamp()
-                         then held.token else held.token + 1 end,
-            expires_at = excluded.expires_at
-        where held.holder = excluded.holder or held.expires_at <= clock_timestamp()
-          or held.expires_at > clock_timestamp() + ? * interval '2 ms'
-      returning token
+      with wanted (name, holder, ttl) as (values (?, ?, ? * interval '1 ms')),
+      renewed as (
+        update lease set expires_at = clock_timestamp() + ttl from wanted
+        where lease.name = wanted.name and lease.holder = wanted.holder
+          and expires_at > clock_timestamp()
+        returning token),
+      acquired as (
+        insert into lease as held (name, holder, token, expires_at)
+        select name, holder, 1, clock_timestamp() + ttl from wanted
+        where not exists (select from renewed) and not exists (
+          select from lease where lease.name = wanted.name
+            and expires_at between clock_timestamp() and clock_timestamp() + 2 * ttl
+          for key share)
+        on conflict (name) do update
+        set holder = excluded.holder, token = held.token + 1, expires_at = excluded.expires_at
+        where held.expires_at <= clock_timestamp()
+           or held.expires_at > clock_timestamp() + 2 * (select ttl from wanted)
+        returning token)
+      select token from renewed union all select token from acquired
       """;
 
   private final DataSource database;
@@ -64,7 +77,7 @@ public final class LeaderLease extends LocalLeaseState {
       statement.setString(1, NAME);
       statement.setString(2, holder);
       statement.setLong(3, ttl.toMillis());
-      statement.setLong(4, ttl.toMillis());
+
       try (ResultSet row = statement.executeQuery()) {
         renewed(asked, row.next() ? row.getLong(1) : 0);
       }

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores terms and failovers in the control database through JDBC. */
 public final class JdbcFailoverRepository implements FailoverRepository {
+  /**
+   * Does not wait for a standby. No server is changed before an intent is committed, and that
+   * commit replicates the claim too.
+   */
   private static final String CLAIM =
       LeaseGuardedStatements.HELD
           + """
@@ -47,7 +51,7 @@ public final class JdbcFailoverRepository implements FailoverRepository {
             where id = ? and term = ? and quorum_revision <= ? and not paused and exists (select from held)
               and not exists (select from operation where operation.id = ?
                               and (ended_at is not null or expires_at <= clock_timestamp()))
-            returning term)
+            returning term, set_config('synchronous_commit', 'local', true))
           insert into failover (id, incident_id, cluster_id, term, state, rule, reason, target,
           %s)
           select ?, ?, ?, raised.term, 'RUNNING', ?, ?, ?, %s from raised

@@ -26,7 +26,7 @@ public final class LeaseGuardedStatements {
       with held as (
         select token from lease
         where name = ? and holder = ? and token = ? and expires_at > clock_timestamp()
-        for share)
+        for key share)
       """;
 
   /** Of a failover that has begun already (PostgreSQL manual, appendix A). */

@@ -10,14 +10,10 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.time.Time;
@@ -60,18 +56,12 @@ final class PrimaryConninfoEditor {
       "select %s from pg_file_settings where %s limit 1"
           .formatted(FileSettingsSql.LOCATION, FileSettingsSql.PARSE_ERROR);
 
-  private static final String UPSTREAM = "select current_setting('primary_conninfo'), " + MANAGER;
-
-  /**
-   * {@link #UPSTREAM} plus slower checks that are needed once per session. The command line
-   * overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
-   */
-  private static final String FIRST_UPSTREAM =
+  /** The command line overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4). */
+  private static final String UPSTREAM =
       """
-      select current_setting('primary_conninfo'), {manager},
-        (select system_identifier::text from pg_control_system())
-      where not exists (
-        select from pg_settings where name = 'primary_conninfo' and source = 'command line')
+      select current_setting('primary_conninfo'), {manager}, (select system_identifier::text from pg_control_system()),
+             exists (select from pg_settings
+                     where name = 'primary_conninfo' and source = 'command line'), ({unread})
       """
           .replace("{manager}", MANAGER);
 
@@ -129,10 +119,6 @@ final class PrimaryConninfoEditor {
   private final WalReceiverControl walReceiverControl;
   private final Time time;
 
-  /** Caches the system identifier per connection. */
-  private final Map<Connection, String> databases =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
   PrimaryConninfoEditor(NodeSql sql, WalReceiverControl walReceiverControl, Time time) {
     this.walReceiverControl = walReceiverControl;
     this.sql = sql;
@@ -141,43 +127,38 @@ final class PrimaryConninfoEditor {
 
   /** Rejects an unparsable upstream, which could not be repointed after the detach. */
   NodeOperations.Upstream upstream(Node standby) throws NodeOperationException {
-    NodeOperations.Upstream upstream = sql.on(standby, this::upstream);
+    NodeOperations.Upstream upstream = sql.on(standby, PrimaryConninfoEditor::queryUpstream);
     read(standby, upstream.connection());
     return upstream;
   }
 
-  /** A standby that cannot reload its configuration cannot be detached. */
-  private static void requireReadable(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(UNREAD)) {
-      if (row.next()) {
-        throw new SQLException("cannot reload the configuration: see " + row.getString(1));
-      }
+  /** Takes one round trip, unless the role may not read the configuration files. */
+  private static NodeOperations.Upstream queryUpstream(Connection connection) throws SQLException {
+    try {
+      return NodeSql.roundTrip(
+          connection,
+          PrimaryConninfoEditor::changeableUpstream,
+          UPSTREAM.replace("{unread}", UNREAD));
     } catch (SQLException failed) {
       if (!FORBIDDEN.equals(failed.getSQLState())) {
         throw failed;
       }
+      return NodeSql.roundTrip(
+          connection,
+          PrimaryConninfoEditor::changeableUpstream,
+          UPSTREAM.replace("{unread}", "null"));
     }
   }
 
-  private NodeOperations.Upstream upstream(Connection connection) throws SQLException {
-    requireReadable(connection);
-    String database = databases.get(connection);
-    if (database != null) {
-      return NodeSql.roundTrip(
-          connection,
-          row -> new NodeOperations.Upstream(row.getString(1), database, row.getString(2)),
-          UPSTREAM);
+  private static NodeOperations.Upstream changeableUpstream(ResultSet row) throws SQLException {
+    if (row.getString(5) != null) {
+      throw new SQLException("cannot reload the configuration: see " + row.getString(5));
     }
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(FIRST_UPSTREAM)) {
-      if (!row.next()) {
-        throw new SQLException(
-            "its primary_conninfo is set on the command line and cannot be changed");
-      }
-      databases.put(connection, row.getString(3));
-      return new NodeOperations.Upstream(row.getString(1), row.getString(3), row.getString(2));
+    if (row.getBoolean(4)) {
+      throw new SQLException(
+          "its primary_conninfo is set on the command line and cannot be changed");
     }
+    return new NodeOperations.Upstream(row.getString(1), row.getString(3), row.getString(2));
   }
 
   private static ConnectionString read(Node standby, String upstream)
