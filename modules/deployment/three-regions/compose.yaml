@@ -32,6 +32,7 @@ services:
   patroni:
     <<: *control-plane
     command: [patroni]
+    depends_on: [etcd]
     shm_size: 256m
   redis:
     <<: *control-plane

@@ -10,6 +10,7 @@ die() { echo "control-plane: $*" >&2; exit 1; }
 : "${HOST:?Set HOST to the entry of HOSTS for this region}"
 listen=${LISTEN:-$HOST}
 data=${DATA:-/data}/${1-}
+patroni_lock=${DATA:-/data}/patroni.lock
 script=$(readlink -f "$0")
 IFS=, read -ra hosts <<<"$HOSTS"
 [ "${#hosts[@]}" = 3 ] || die "HOSTS must list three hosts, but is '$HOSTS'."
@@ -35,12 +36,21 @@ create_configuration() {
   [ -s "$data/redis.conf" ] || cat >"$data/redis.conf"
 }
 
+etcd_is_healthy() {
+  { printf 'GET /health HTTP/1.0\r\n\r\n' >&3 && timeout 10 grep -q '"health":"true"' <&3; } 3<>/dev/tcp/127.0.0.1/2379
+}
+
 case ${1-} in
   etcd)
-    exec etcd --name "$name" --data-dir "$data" --initial-cluster "$peers" \
+    etcd --name "$name" --data-dir "$data" --initial-cluster "$peers" \
       --listen-peer-urls "http://$listen:2380" --initial-advertise-peer-urls "http://$HOST:2380" \
       --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \
-      --heartbeat-interval 200 --election-timeout 2000 --pre-vote --auto-compaction-retention 1
+      --heartbeat-interval 200 --election-timeout 2000 --pre-vote --auto-compaction-retention 1 &
+    etcd=$!
+    # Patroni needs this member to release the leader key. A host or pod that shuts down signals both at once.
+    trap 'flock -w 20 "$patroni_lock" true || echo "control-plane: Patroni is still running." >&2
+      kill "$etcd"; wait; exit 0' TERM INT
+    wait "$etcd"
     ;;
   patroni)
     require_passwords POSTGRES_PASSWORD REPLICATION_PASSWORD REST_API_PASSWORD FAILOVER_DB_PASSWORD FAILOVER_DB_OWNER_PASSWORD
@@ -55,7 +65,13 @@ case ${1-} in
       PATRONI_SUPERUSER_USERNAME=postgres PATRONI_SUPERUSER_PASSWORD=$POSTGRES_PASSWORD \
       PATRONI_REPLICATION_USERNAME=replicator PATRONI_REPLICATION_PASSWORD=$REPLICATION_PASSWORD
     cd "$(dirname "$script")"
-    exec patroni patroni.yml
+    trap 'exit 0' TERM INT
+    # Patroni exits if it starts before etcd has a leader.
+    until etcd_is_healthy 2>/dev/null; do
+      echo "control-plane: Waiting for etcd, which needs two of the three regions."
+      sleep 1
+    done
+    exec flock --no-fork "$patroni_lock" patroni patroni.yml
     ;;
   create-database) # Patroni calls this once, with a connection string.
     psql -Xq -v ON_ERROR_STOP=1 -d "$2" <<SQL
