@@ -10,7 +10,7 @@ die() { echo "$*" >&2; exit 1; }
 # sandbox COMMAND...: runs the command in new namespaces. The host's network is unchanged, and no process outlives it.
 if [ "$1" = sandbox ]; then
   PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
-  for program in unshare ip nft initdb etcd redis-server patroni; do
+  for program in unshare ip nft openssl initdb etcd redis-server patroni; do
     command -v $program >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \
       "iproute2 nftables postgresql etcd-server redis-server patroni python3-etcd"
   done
@@ -26,27 +26,31 @@ if [ "$1" = sandbox ]; then
 fi
 
 : "${THREE_REGIONS:?Run ./failover bench three-regions}"
-export HOSTS=10.0.1.2,10.0.2.2,10.0.3.2 PGUSER=postgres
+export HOSTS=10.0.1.2,10.0.2.2,10.0.3.2 PGUSER=postgres PGPASSWORD=three-regions-bench
 export {POSTGRES,REPLICATION,REST_API,REDIS,FAILOVER_DB,FAILOVER_DB_OWNER,FAILOVER_ADMIN,FAILOVER_METRICS}_PASSWORD=three-regions-bench
 export HOST=10.0.${2-}.2 DATA=$THREE_REGIONS/region${2-}
 region=region${2-}
 
-# PostgreSQL refuses to run as root.
-as_user=(nsenter "--net=/run/netns/$region" unshare --map-user=65534 --map-group=65534)
+# PostgreSQL refuses to run as root. Servers have a lower priority than the packet delay, so that load adds no latency.
+as_user=(nice -n $((10 - $(nice))) nsenter "--net=/run/netns/$region" unshare --map-user=65534 --map-group=65534)
 
 start_node() {
   rm -f "$DATA/cluster$1/postmaster.pid"
   "${as_user[@]}" pg_ctl -s -D "$DATA/cluster$1" -l "$DATA/cluster$1.log" -o "-c cluster_name=$region" start
 }
 
-# clone_node CLUSTER PRIMARY_HOST
+# clone_node CLUSTER PRIMARY_HOST: copies within the primary's region, because the copy is not measured.
 clone_node() {
   rm -rf "$DATA/cluster$1"
-  "${as_user[@]}" pg_basebackup -h "$2" -p "620$1" -D "$DATA/cluster$1" --checkpoint=fast --no-sync
-  echo "primary_conninfo = 'host=$2 port=620$1 user=postgres application_name=$region'" >"$DATA/cluster$1/postgresql.auto.conf"
+  nsenter "--net=/run/netns/region${2:5:1}" pg_basebackup -h "$2" -p "620$1" -U replicator -D "$DATA/cluster$1" \
+    --checkpoint=fast --no-sync
+  echo "primary_conninfo = '$(conninfo "$1" "$2" "$region")'" >"$DATA/cluster$1/postgresql.auto.conf"
   touch "$DATA/cluster$1/standby.signal"
   start_node "$1"
 }
+
+# conninfo CLUSTER PRIMARY_HOST STANDBY
+conninfo() { echo "host=$2 port=620$1 user=replicator password=$PGPASSWORD sslmode=require application_name=$3"; }
 
 case $1 in
   init)
@@ -63,19 +67,35 @@ case $1 in
       printf '%s\n' "link set lo up" "address add 10.0.$n.2/24 dev eth0" "link set eth0 up" "route add default via 10.0.$n.1" |
         nsenter --net=/run/netns/region$n ip -batch -
     done
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=node -keyout "$THREE_REGIONS/node.key" \
+      -days 365 -addext "subjectAltName=IP:${HOSTS//,/,IP:}" -out "$THREE_REGIONS/node.crt" 2>/dev/null
     # This shell stays process 1, to reap killed servers.
     "${@:2}" || exit
     for n in 1 2 3; do "$script" kill $n 2>/dev/null; done
     rm -rf "$THREE_REGIONS"/region?/{cluster?,patroni,etcd}
     ;;
+  delay) # Routes the packets between regions through the benchmark's TUN device.
+    ip link set delay txqueuelen 20000 up
+    ip route add default dev delay table 8
+    for filter in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >"$filter"; done
+    for n in 1 2 3; do ip rule add iif region$n table 8; done
+    ;;
   create-cluster) # Cluster N starts with its primary in region N.
+    rm -rf "$DATA/cluster$2"
     "${as_user[@]}" initdb -D "$DATA/cluster$2" -U postgres -A trust --no-sync
-    printf 'host %s all all trust\n' all replication >>"$DATA/cluster$2/pg_hba.conf"
+    printf '%s\n' "host all postgres all trust" "hostssl "{all,replication}" all all scram-sha-256" >"$DATA/cluster$2/pg_hba.conf"
     printf '%s\n' "listen_addresses = '*'" "port = 620$2" "unix_socket_directories = ''" "shared_buffers = 16MB" \
-      "wal_keep_size = 256MB" "synchronous_standby_names = 'ANY 1 (region1, region2, region3)'" >>"$DATA/cluster$2/postgresql.conf"
+      "wal_keep_size = 256MB" "ssl = on" "ssl_cert_file = '$THREE_REGIONS/node.crt'" \
+      "ssl_key_file = '$THREE_REGIONS/node.key'" >>"$DATA/cluster$2/postgresql.conf"
     start_node "$2"
+    psql -Xq -v ON_ERROR_STOP=1 -h "$HOST" -p "620$2" -f "$repository/modules/regions/src/main/sql/roles.sql" -f - <<SQL
+CREATE ROLE failover LOGIN REPLICATION PASSWORD '$PGPASSWORD' CONNECTION LIMIT 20 IN ROLE failover_act;
+CREATE ROLE replicator LOGIN REPLICATION PASSWORD '$PGPASSWORD';
+CREATE ROLE client LOGIN PASSWORD '$PGPASSWORD';
+CREATE TABLE bench (id bigint PRIMARY KEY);
+GRANT ALL ON bench TO client;
+SQL
     for n in 1 2 3; do [ $n = "$2" ] || "$script" clone $n "$2" "$HOST"; done
-    psql -Xq -h "$HOST" -p "620$2" -c 'CREATE TABLE bench (id bigint PRIMARY KEY)'
     ;;
   clone)
     "${as_user[@]}" pg_ctl -s -D "$DATA/cluster$3" -m immediate stop || true
@@ -89,8 +109,10 @@ case $1 in
   start-control-plane)
     for service in etcd patroni redis sentinel; do
       "${as_user[@]}" "$repository/modules/deployment/three-regions/control-plane.sh" $service >>"$DATA/$service.log" 2>&1 &
-    done
+      echo $!
+    done >"$DATA/control-plane.pids"
     ;;
+  stop-control-plane) xargs kill <"$DATA/control-plane.pids" ;;
   start-instance) # Bypasses ./failover, which would rebuild if a file changed during the run.
     launcher=$repository/modules/launcher/target
     touch "$DATA/failover.conf"
@@ -99,10 +121,15 @@ case $1 in
       FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
       FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA \
       PATH=$PATH:${script%/*} FAILOVER_REJOIN_COMMAND="three-regions.sh rejoin {node} {primary_host} {primary_port}" \
-      nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
+      nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
       "-Dfailover.repository=$repository" -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main \
       serve --data "$DATA/instance" >>"$DATA/instance.log" 2>&1 &
     echo $! >"$DATA/instance.pid"
+    ;;
+  suspend-instance)
+    kill -STOP "$(cat "$DATA/instance.pid")"
+    sleep 6
+    kill -CONT "$(cat "$DATA/instance.pid")"
     ;;
   kill-instance) kill -KILL "$(cat "$DATA/instance.pid")" ;;
   kill) while pids=$(ip netns pids "$region") && [ -n "$pids" ]; do xargs kill -KILL <<<"$pids" || true; done ;;

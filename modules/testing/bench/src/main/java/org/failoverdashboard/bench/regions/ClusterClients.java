@@ -65,7 +65,7 @@ final class ClusterClients implements AutoCloseable {
   }
 
   boolean hasTwoStandbys() {
-    try (Connection connection = connect(primary())) {
+    try (Connection connection = connectAsSuperuser(primary())) {
       return Sql.one(
               connection,
               "select count(distinct application_name) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum'",
@@ -76,11 +76,35 @@ final class ClusterClients implements AutoCloseable {
     }
   }
 
+  /**
+   * Writes WAL up to the middle of a segment, the average position in production. A repointed
+   * standby streams its segment again from the start.
+   *
+   * @return whether the standbys have caught up
+   */
+  boolean fillHalfOfSegment() {
+    try (Connection connection = connectAsSuperuser(primary())) {
+      Sql.execute(
+          connection,
+          """
+          select pg_logical_emit_message(true, 'fill', repeat('x', ((24 << 20) - used) % (16 << 20)))
+          from cast((pg_current_wal_insert_lsn() - '0/0') % (16 << 20) as int) used
+          where used >> 20 <> 8
+          """);
+      return Sql.one(
+          connection,
+          "select bool_and(pg_current_wal_lsn() - replay_lsn < 65536) from pg_stat_replication",
+          row -> row.getBoolean(1));
+    } catch (SQLException unavailable) {
+      return false;
+    }
+  }
+
   /** Counts the acknowledged rows that the primary lacks. */
   int lostRows() {
     Set<Long> missing =
         commits.stream().map(Commit::id).collect(Collectors.toCollection(HashSet::new));
-    try (Connection connection = connect(primary());
+    try (Connection connection = connectAsSuperuser(primary());
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("select id from bench")) {
       while (rows.next()) {
@@ -109,7 +133,7 @@ final class ClusterClients implements AutoCloseable {
 
   private void write(int region) {
     while (!closed) {
-      try (Connection connection = connect(region)) {
+      try (Connection connection = connect(region, "client")) {
         while (!closed) {
           if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
             long id = ids.incrementAndGet();
@@ -130,10 +154,16 @@ final class ClusterClients implements AutoCloseable {
     }
   }
 
-  private Connection connect(int region) throws SQLException {
+  Connection connectAsSuperuser(int region) throws SQLException {
+    return connect(region, "postgres");
+  }
+
+  private Connection connect(int region, String user) throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:postgresql://%s:620%d/postgres?user=postgres&connectTimeout=2&socketTimeout=15"
-            .formatted(ReferenceDeployment.host(region), cluster));
+        "jdbc:postgresql://%s:620%d/postgres?connectTimeout=2&socketTimeout=15"
+            .formatted(ReferenceDeployment.host(region), cluster),
+        user,
+        ReferenceDeployment.PASSWORD);
   }
 
   @Override

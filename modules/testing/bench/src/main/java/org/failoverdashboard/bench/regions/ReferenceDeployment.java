@@ -8,6 +8,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.lab.DashboardClient;
@@ -29,7 +34,7 @@ import org.failoverdashboard.launcher.LauncherException;
 final class ReferenceDeployment {
   static final List<Integer> REGIONS = List.of(1, 2, 3);
 
-  private static final String PASSWORD = "three-regions-bench";
+  static final String PASSWORD = "three-regions-bench";
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private final CommandContext context;
@@ -42,6 +47,10 @@ final class ReferenceDeployment {
   ReferenceDeployment(CommandContext context) {
     this.context = context;
     this.logs = context.repository().resolve("target/bench/three-regions");
+  }
+
+  static List<Integer> others(int region) {
+    return REGIONS.stream().filter(other -> other != region).toList();
   }
 
   static String host(int region) {
@@ -69,13 +78,17 @@ final class ReferenceDeployment {
     yaml.append("clusters:\n");
     for (int cluster : REGIONS) {
       yaml.append(
-          "- name: cluster%d\n  policy: {profile: %s, observers_required: 2, cool_down_ms: 0}\n  nodes:\n"
+          "- name: cluster%d\n  policy: {profile: %s, observers_required: 2, cool_down_ms: 0, synchronous_goal: region}\n  nodes:\n"
               .formatted(cluster, profile));
       for (int region : REGIONS) {
         yaml.append(
-            "  - {name: region%1$d, region: region%1$d, role: %2$s, host: %3$s, port: 620%4$d, user: postgres, password: unused}\n"
+            "  - {name: region%1$d, region: region%1$d, role: %2$s, host: %3$s, port: 620%4$d, user: failover, password: %5$s}\n"
                 .formatted(
-                    region, region == cluster ? "primary" : "standby", host(region), cluster));
+                    region,
+                    region == cluster ? "primary" : "standby",
+                    host(region),
+                    cluster,
+                    PASSWORD));
       }
     }
     await(
@@ -128,6 +141,44 @@ final class ReferenceDeployment {
 
   boolean hasControlPrimary(int region) {
     return controlMembers("leader").contains(region);
+  }
+
+  /** Queries PostgreSQL, because Patroni names a leader before its promotion ends. */
+  boolean hasControlPrimaryOutside(int region) {
+    return others(region).stream()
+        .anyMatch(other -> {
+          try (Connection connection =
+              DriverManager.getConnection(
+                  "jdbc:postgresql://" + host(other) + "/postgres?loginTimeout=2",
+                  "postgres",
+                  PASSWORD)) {
+            return Sql.one(connection, "select not pg_is_in_recovery()", row -> row.getBoolean(1));
+          } catch (SQLException unavailable) {
+            return false;
+          }
+        });
+  }
+
+  /**
+   * Whether readiness warns that the cluster's primary shares a region with the control primary.
+   */
+  boolean warnsOfSharedRegion(int cluster) {
+    return instances
+        .getFirst()
+        .get("/api/v1/clusters/cluster" + cluster + "/readiness")
+        .toString()
+        .contains("control-database-beside");
+  }
+
+  /** Saves the latest events, whose times show where a failover spent its time. */
+  void saveEvents(String name) {
+    await(
+        "the events",
+        () -> {
+          ResultFile.write(
+              logs.resolve(name + ".json"), instances.getFirst().get("/api/v1/events?limit=200"));
+          return true;
+        });
   }
 
   void moveControlPrimary(int region) {
@@ -188,7 +239,7 @@ final class ReferenceDeployment {
     boolean met =
         context.await(
             LIMIT,
-            Duration.ofMillis(500),
+            Duration.ofMillis(250),
             () -> {
               try {
                 return condition.getAsBoolean();

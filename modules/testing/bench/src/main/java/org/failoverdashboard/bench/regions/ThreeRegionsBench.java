@@ -1,18 +1,24 @@
 package org.failoverdashboard.bench.regions;
 
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
+import static org.failoverdashboard.bench.regions.ReferenceDeployment.others;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 
 /**
@@ -21,7 +27,8 @@ import org.failoverdashboard.regions.api.policy.TimingProfile;
  * recover. A missed time target is only reported.
  */
 public final class ThreeRegionsBench {
-  private static final List<String> SCENARIOS = List.of("down", "isolate", "restart");
+  private static final List<String> SCENARIOS =
+      List.of("down", "isolate", "restart", "stop", "control", "leader");
 
   /** Longer than the policy's warm-up, during which a restarted instance starts no failover. */
   private static final Duration SETTLE = Duration.ofSeconds(7);
@@ -30,27 +37,45 @@ public final class ThreeRegionsBench {
    * @param writableSeconds until every cluster acknowledged a commit outside the region
    * @param readySeconds until both remaining instances were also ready and routed to the new
    *     primaries
+   * @param controlSeconds until the control database had a new primary; 0 if it kept its primary
+   * @param reconnectSeconds from then until both remaining instances were ready
+   * @param floorSeconds the time of a {@link BarePromotion} between the remaining regions
    */
   record Round(
       String scenario,
       int region,
+      String startedAt,
       boolean controlPrimary,
       boolean leader,
       double writableSeconds,
-      double readySeconds) {
-    String summary() {
-      int target = controlPrimary ? 45 : 5;
+      double readySeconds,
+      double controlSeconds,
+      double reconnectSeconds,
+      double floorSeconds) {
+    String summary(Duration unresponsiveTimeout) {
+      double target =
+          controlPrimary
+              ? 45
+              : unresponsiveTimeout.toMillis() / 1e3 + floorSeconds + (leader ? 2 : 1);
       return String.format(
           Locale.ROOT,
-          "%-7s region%d%s%s: writable after %.1f s (target %d s: %s), instances ready after %.1f s",
+          "%-7s region%d%s%s: writable after %.1f s (floor %.1f s, target %.1f s: %s), instances ready after %.1f s%s",
           scenario,
           region,
           controlPrimary ? " + control primary" : "",
           leader ? " + leader instance" : "",
           writableSeconds,
+          floorSeconds,
           target,
           writableSeconds <= target ? "met" : "MISSED",
-          readySeconds);
+          readySeconds,
+          controlPrimary
+              ? String.format(
+                  Locale.ROOT,
+                  ", new control primary after %.1f s, reconnected %.1f s later",
+                  controlSeconds,
+                  reconnectSeconds)
+              : "");
     }
   }
 
@@ -59,24 +84,47 @@ public final class ThreeRegionsBench {
   private final List<ClusterClients> clusters;
   private final List<Round> rounds = new ArrayList<>();
 
-  private ThreeRegionsBench(CommandContext context) {
+  private final Map<Integer, Double> floors = new HashMap<>();
+  private final Duration unresponsiveTimeout;
+
+  /** Whether the regions are far enough apart to be distinguished by latency. */
+  private final boolean distant;
+
+  private ThreeRegionsBench(CommandContext context, Duration unresponsiveTimeout, boolean distant) {
+    this.distant = distant;
+    this.unresponsiveTimeout = unresponsiveTimeout;
     this.context = context;
     this.deployment = new ReferenceDeployment(context);
     this.clusters = REGIONS.stream().map(number -> new ClusterClients(number, context)).toList();
   }
 
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("scenario", "profile"));
+    CliArguments options =
+        CliArguments.parse(arguments, Set.of("scenario", "profile", "round-trips"));
     List<String> scenarios =
         List.of(options.option("scenario", String.join(",", SCENARIOS)).split(",", -1));
     String profile = options.option("profile", "balanced");
+    // About Frankfurt, Virginia and Oregon.
+    String roundTrips = options.option("round-trips", "90,140,65");
+    TimingProfile timing = TimingProfile.of(profile);
     if (!options.words().isEmpty()
         || !SCENARIOS.containsAll(scenarios)
-        || TimingProfile.of(profile) == null) {
+        || !roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")
+        || timing == null) {
       throw new LauncherException(
-          "Usage: ./failover bench three-regions [--scenario down,isolate,restart] [--profile balanced|fastest]");
+          "Usage: ./failover bench three-regions [--scenario down,isolate,restart,stop,control,leader]"
+              + " [--profile balanced|fastest] [--round-trips 90,140,65]");
     }
-    ThreeRegionsBench bench = new ThreeRegionsBench(context);
+    List<Integer> delays = Stream.of(roundTrips.split(",", -1)).map(Integer::valueOf).toList();
+    ThreeRegionsBench bench =
+        new ThreeRegionsBench(
+            context,
+            (timing == TimingProfile.FASTEST ? Policy.FASTEST : Policy.DEFAULT).silenceLimit(),
+            Collections.min(delays) >= 10);
+    if (Collections.max(delays) > 0) {
+      PacketDelay.start(delays);
+      bench.deployment.run("delay", 1);
+    }
     try {
       bench.measure(scenarios, profile);
     } finally {
@@ -86,14 +134,18 @@ public final class ThreeRegionsBench {
 
   private void measure(List<String> scenarios, String profile) {
     context.console().print("Starting three regions. Logs are in target/bench/three-regions.");
+    REGIONS.forEach(
+        region -> floors.put(region, BarePromotion.measure(region, deployment, context)));
     deployment.start(profile);
     clusters.forEach(ClusterClients::start);
     awaitRecovery();
     for (String scenario : scenarios) {
-      if (scenario.equals("restart")) {
-        restartWithoutControlDatabase();
-      } else {
-        failEachRegion(scenario);
+      switch (scenario) {
+        case "restart" -> restartWithoutControlDatabase();
+        case "stop" -> stopControlPrimary();
+        case "control" -> isolateRemainingControlPrimaries();
+        case "leader" -> isolateLeader();
+        default -> failEachRegion(scenario);
       }
     }
     int rows = clusters.stream().mapToInt(cluster -> cluster.commits().size()).sum();
@@ -127,15 +179,82 @@ public final class ThreeRegionsBench {
         .forEach(region -> fail(scenario, region));
   }
 
-  private void fail(String scenario, int region) {
-    if (clusters.stream().noneMatch(cluster -> cluster.primary() == region)) {
-      deployment.movePrimary(clusters.get(region - 1), region);
-      awaitRecovery();
+  /**
+   * The position of the lost host in the host list matters, so each region loses the control
+   * primary once.
+   */
+  private void isolateRemainingControlPrimaries() {
+    for (int region : REGIONS) {
+      if (rounds.stream().noneMatch(round -> round.controlPrimary() && round.region() == region)) {
+        deployment.moveControlPrimary(region);
+        fail("control", region);
+      }
     }
+  }
+
+  /**
+   * The instance beside the control primary tends to win the lease, so it is suspended until
+   * another one leads.
+   */
+  private void isolateLeader() {
+    while (deployment.hasControlPrimary(deployment.leader())) {
+      deployment.run("suspend-instance", deployment.leader());
+      context.pause(SETTLE);
+    }
+    fail("leader", deployment.leader());
+  }
+
+  /** Signals all services at once, as the shutdown of a host or pod does. */
+  private void stopControlPrimary() {
+    int region = REGIONS.stream().filter(deployment::hasControlPrimary).findFirst().orElseThrow();
+    long start = context.time().nanoTime();
+    deployment.run("stop-control-plane", region);
+    deployment.await("a new control primary", () -> deployment.hasControlPrimaryOutside(region));
+    context
+        .console()
+        .print(
+            String.format(
+                Locale.ROOT,
+                "stop    region%d: new control primary after %.1f s (target 5 s)",
+                region,
+                secondsSince(start)));
+    context.pause(SETTLE);
+    deployment.run("start-control-plane", region);
+    awaitRecovery();
+  }
+
+  /**
+   * Like the floor, a round has one promotion. Several at once would measure this machine's CPU.
+   */
+  private ClusterClients placeOnePrimaryIn(int region) {
+    ClusterClients chosen =
+        clusters.stream()
+            .filter(cluster -> cluster.primary() == region)
+            .findFirst()
+            .orElse(clusters.get(region - 1));
+    deployment.movePrimary(chosen, region);
+    for (ClusterClients cluster : clusters) {
+      if (cluster != chosen && cluster.primary() == region) {
+        deployment.movePrimary(cluster, others(region).get(cluster.cluster() % 2));
+      }
+    }
+    awaitRecovery();
+    return chosen;
+  }
+
+  private void fail(String scenario, int region) {
+    ClusterClients affected = placeOnePrimaryIn(region);
+    deployment.await("a half-full WAL segment", affected::fillHalfOfSegment);
     context.pause(SETTLE);
     boolean controlPrimary = deployment.hasControlPrimary(region);
+    if (controlPrimary && distant) {
+      deployment.await(
+          "readiness to detect the control primary's region",
+          () -> deployment.warnsOfSharedRegion(affected.cluster()));
+    }
     boolean leader = deployment.leader() == region;
     boolean down = scenario.equals("down");
+    String startedAt = context.time().now().toString();
 
     long start = context.time().nanoTime();
     // A region that loses power sends no TCP resets, so it is isolated first.
@@ -143,6 +262,16 @@ public final class ThreeRegionsBench {
     long isolated = context.time().nanoTime();
     if (down) {
       deployment.run("kill", region);
+    }
+    double controlSeconds = 0;
+    double reconnectSeconds = 0;
+    if (controlPrimary) {
+      deployment.await("a new control primary", () -> deployment.hasControlPrimaryOutside(region));
+      controlSeconds = secondsSince(start);
+      deployment.await(
+          "the instances to reconnect",
+          () -> others(region).stream().allMatch(deployment::isReady));
+      reconnectSeconds = secondsSince(start) - controlSeconds;
     }
     deployment.await(
         "every cluster to accept writes",
@@ -164,12 +293,16 @@ public final class ThreeRegionsBench {
         new Round(
             scenario,
             region,
+            startedAt,
             controlPrimary,
             leader,
             writable / 1e9,
-            (context.time().nanoTime() - start) / 1e9);
+            secondsSince(start),
+            controlSeconds,
+            reconnectSeconds,
+            Objects.requireNonNull(floors.get(region)));
     rounds.add(round);
-    context.console().print(round.summary());
+    context.console().print(round.summary(unresponsiveTimeout));
 
     deployment.run("reconnect", region);
     if (down) {
@@ -177,6 +310,7 @@ public final class ThreeRegionsBench {
           .forEach(command -> deployment.run(command, region));
     }
     awaitRecovery();
+    deployment.saveEvents(scenario + "-region" + region);
   }
 
   /** A switchover while the instance is down makes its local inventory copy stale. */
@@ -241,7 +375,7 @@ public final class ThreeRegionsBench {
             deployment.routes(instance, cluster.cluster()).equals(List.of(cluster.primary())));
   }
 
-  private static List<Integer> others(int region) {
-    return REGIONS.stream().filter(other -> other != region).toList();
+  private double secondsSince(long startNanos) {
+    return (context.time().nanoTime() - startNanos) / 1e9;
   }
 }

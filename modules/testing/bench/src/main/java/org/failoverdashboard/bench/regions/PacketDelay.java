@@ -1,0 +1,110 @@
+package org.failoverdashboard.bench.regions;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandleProxies;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.launcher.LauncherException;
+
+/**
+ * Delays the IP packets between the regions, so that handshakes and TCP slow start take their real
+ * time. It uses a TUN device, because not every kernel has netem.
+ */
+public final class PacketDelay {
+  private static final int O_RDWR = 2;
+  private static final long TUNSETIFF = 0x400454CA;
+  private static final short IFF_TUN_NO_PI = 0x1001;
+  private static final int MTU = 1_500;
+
+  /** open(2). */
+  public interface Open {
+    int call(MemorySegment path, int flags);
+  }
+
+  /** ioctl(2). */
+  public interface Ioctl {
+    int call(int descriptor, long request, MemorySegment argument);
+  }
+
+  /** read(2) and write(2). */
+  public interface Transfer {
+    long call(int descriptor, MemorySegment buffer, long length);
+  }
+
+  private static final FunctionDescriptor TRANSFER =
+      FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
+
+  private final Transfer read = link(Transfer.class, "read", TRANSFER);
+  private final Transfer write = link(Transfer.class, "write", TRANSFER);
+  private final Arena memory = Arena.ofAuto();
+  private final MemorySegment outgoing = memory.allocate(MTU);
+  private final ScheduledExecutorService sender =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+  private final List<Integer> roundTripMillis;
+  private final int device;
+
+  private PacketDelay(List<Integer> roundTripMillis) {
+    this.roundTripMillis = roundTripMillis;
+    device =
+        link(Open.class, "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT))
+            .call(memory.allocateFrom("/dev/net/tun"), O_RDWR);
+    // struct ifreq: a name of 16 bytes, then the flags.
+    MemorySegment request = memory.allocate(40, 8);
+    request.setString(0, "delay");
+    request.set(JAVA_SHORT, 16, IFF_TUN_NO_PI);
+    if (link(Ioctl.class, "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS))
+            .call(device, TUNSETIFF, request)
+        != 0) {
+      throw new LauncherException(
+          "Cannot create a TUN device for the packet delay. Allow access to /dev/net/tun, or use --round-trips 0,0,0.");
+    }
+  }
+
+  /**
+   * Creates the device {@code delay}, which lasts until this process exits.
+   *
+   * @param roundTripMillis between the regions 1 and 2, 1 and 3, and 2 and 3
+   */
+  static void start(List<Integer> roundTripMillis) {
+    Thread.ofPlatform()
+        .daemon()
+        .name("packet-delay")
+        .start(new PacketDelay(roundTripMillis)::receive);
+  }
+
+  private void receive() {
+    MemorySegment incoming = memory.allocate(MTU);
+    while (true) {
+      byte[] packet = incoming.asSlice(0, read.call(device, incoming, MTU)).toArray(JAVA_BYTE);
+      // Region N has the address 10.0.N.2. An IPv4 header has the source at byte 12 and the
+      // destination at 16.
+      int link = packet[14] + packet[18] - 3;
+      if (packet[12] == 10 && packet[16] == 10 && link >= 0 && link < roundTripMillis.size()) {
+        var _ =
+            sender.schedule(
+                () -> send(packet), roundTripMillis.get(link) * 500L, TimeUnit.MICROSECONDS);
+      }
+    }
+  }
+
+  private void send(byte[] packet) {
+    write.call(device, outgoing.copyFrom(MemorySegment.ofArray(packet)), packet.length);
+  }
+
+  private static <T> T link(Class<T> type, String name, FunctionDescriptor signature) {
+    Linker linker = Linker.nativeLinker();
+    return MethodHandleProxies.asInterfaceInstance(
+        type, linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature));
+  }
+}
