@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
+import org.failoverdashboard.common.ExitCodes;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,8 @@ public final class LibertyServer implements AutoCloseable {
 
   private final LibertySettings settings;
   private final Time time;
-  private @Nullable ChildProcess process;
+  private volatile @Nullable ChildProcess process;
+  private boolean stopRequested;
 
   /** The one that was started: an upgrade replaces its files while it runs. */
   private String build = "";
@@ -120,7 +122,8 @@ public final class LibertyServer implements AutoCloseable {
    *
    * @throws EmbeddedServerException when a port is taken or it cannot be started
    */
-  public void start() {
+  public synchronized void start() {
+    stopRequested = false;
     try {
       prepare();
       process =
@@ -286,7 +289,7 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
-   * Waits for the process to exit.
+   * Waits for the process to exit, and restarts it if its watchdog ended it.
    *
    * @return an exception with the end of the log, which the next start deletes
    */
@@ -295,8 +298,18 @@ public final class LibertyServer implements AutoCloseable {
     while (!running.awaitExit(Duration.ofDays(1))) {
       // It goes on.
     }
+    if (running.exitCode() == ExitCodes.STALLED && restart()) {
+      return awaitEnd();
+    }
     return notStarted(
         "Failover Dashboard exited unexpectedly with exit code " + running.exitCode());
+  }
+
+  private synchronized boolean restart() {
+    if (!stopRequested) {
+      start();
+    }
+    return !stopRequested;
   }
 
   /** Its process id. */
@@ -305,7 +318,8 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /** Stops it in order, or kills it when it takes too long; does nothing when it does not run. */
-  public void stop() {
+  public synchronized void stop() {
+    stopRequested = true;
     ChildProcess running = process;
     if (running == null || !running.isAlive()) {
       return;

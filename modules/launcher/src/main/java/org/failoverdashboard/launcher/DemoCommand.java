@@ -45,6 +45,8 @@ final class DemoCommand implements LauncherCommand {
     ShutdownHook.register("end-demo", demo::close);
     bringUp(demo, directory, commandContext.console());
     printInstructions(demo, commandContext);
+    // Restarts a stalled instance. After any other exit, the clusters stay up for inspection.
+    var _ = demo.program().liberty().awaitEnd();
     ShutdownHook.await();
   }
 

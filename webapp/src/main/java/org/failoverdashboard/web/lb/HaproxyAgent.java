@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
@@ -71,6 +72,7 @@ public class HaproxyAgent {
   private ManagedThreadFactory threads;
 
   @Inject private LiveClusterViews live;
+  @Inject private InstanceProgress progress;
 
   @Inject
   @ConfigProperty(name = "failover.agent.port", defaultValue = "9480")
@@ -144,7 +146,11 @@ public class HaproxyAgent {
     while (!socket.isClosed()) {
       try {
         Socket asking = socket.accept();
-        if (places.tryAcquire()) {
+        if (progress.isStalled()) {
+          // A closed port makes the load balancer use another instance.
+          asking.close();
+          socket.close();
+        } else if (places.tryAcquire()) {
           threads.newThread(() -> serve(asking)).start();
         } else {
           asking.close();

@@ -36,6 +36,24 @@ final class InstanceAlerts {
                               "Failover Dashboard instance %s is unresponsive"
                                   .formatted(observer.name())))),
           new AlertRule(
+              "instance-stalled",
+              WARNING,
+              AT_ONCE,
+              "an instance's watchdog found that probing or supervision had stopped",
+              "ten minutes have passed",
+              "The instance gives up leadership and exits. Check that it has restarted, and report the"
+                  + " defect with stalled-threads.txt from its log directory.",
+              facts ->
+                  facts.observers().stream()
+                      .filter(instance -> instance.stallReason() != null)
+                      .map(instance ->
+                          AlertMatch.of(
+                              "observer " + instance.name(),
+                              null,
+                              "Failover Dashboard instance %s stalled: %s"
+                                  .formatted(instance.name(), instance.stallReason())))
+                      .distinct()),
+          new AlertRule(
               "redis-away",
               WARNING,
               ONE_MINUTE,

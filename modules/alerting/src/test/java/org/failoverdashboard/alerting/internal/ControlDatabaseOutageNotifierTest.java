@@ -153,7 +153,7 @@ class ControlDatabaseOutageNotifierTest {
 
   private static RunningInstance leading(String name) {
     return new RunningInstance(
-        name, new UUID(0, 2), false, Fleets.SINCE, Duration.ZERO, true, null);
+        name, new UUID(0, 2), false, Fleets.SINCE, Duration.ZERO, true, null, false, null);
   }
 
   private static PeerView sight(String observer) {

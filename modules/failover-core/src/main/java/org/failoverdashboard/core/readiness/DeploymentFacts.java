@@ -9,20 +9,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rejoins whether a rejoin command is configured
  * @param rejoinsByName whether that command receives the application name to stream with
- * @param controlRegion the region of the control database; null if not configured
+ * @param controlRegion the region of the control primary; null if unknown
+ * @param betterControlRegion a region with an instance and fewer primaries; null if there is none
  * @param clientProblems the faults of the cluster's poolers and DNS names
  */
 public record DeploymentFacts(
     boolean rejoins,
     boolean rejoinsByName,
     @Nullable String controlRegion,
+    @Nullable String betterControlRegion,
     List<ClientProblem> clientProblems) {
 
   public DeploymentFacts(boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {
-    this(rejoins, rejoinsByName, controlRegion, List.of());
+    this(rejoins, rejoinsByName, controlRegion, null, List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
-    return new DeploymentFacts(rejoins, rejoinsByName, controlRegion, problems);
+    return new DeploymentFacts(
+        rejoins, rejoinsByName, controlRegion, betterControlRegion, problems);
   }
 }

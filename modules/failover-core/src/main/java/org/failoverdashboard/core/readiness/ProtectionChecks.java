@@ -29,18 +29,19 @@ final class ProtectionChecks {
           new ReadinessCheck(
               "control-database-beside",
               WORTH_KNOWING,
-              "the control database is in the primary's region (FAILOVER_DB_REGION)",
+              "the control database's primary is in the region of the cluster's primary",
               facts ->
                   facts.snapshot().observations().primary().stream()
                       .map(primary -> primary.node().region())
                       .filter(region -> region.equals(facts.equipment().controlRegion()))
-                      .map(region -> Hit.everywhere(region, "")),
-              "If region {name} fails, no automatic failover can start, because the"
-                  + " control database is there too.",
-              "Move the control database to a region without a primary, or give it two"
-                  + " synchronous standbys elsewhere; see docs/concepts/high-availability.md. Until then,"
-                  + " promote a standby manually if the region fails. Clients are routed to"
-                  + " it.",
+                      .map(
+                          region -> Hit.everywhere(region, betterControlRegion(facts.equipment()))),
+              "If region {name} fails, this cluster's failover waits until the control database has a new primary."
+                  + " That adds about 25 s in the three-region deployment. If the control database has no standby"
+                  + " elsewhere, no automatic failover can start.{value}",
+              "Run the control database's primary in a region with fewer primaries, and give it two synchronous"
+                  + " standbys elsewhere; see docs/concepts/high-availability.md. Without them, promote a standby"
+                  + " manually if the region fails. Clients are routed to it.",
               null),
           new ReadinessCheck(
               "fastest-profile",
@@ -295,5 +296,12 @@ final class ProtectionChecks {
 
   private static Stream<String> without(Set<String> all, Set<String> others) {
     return new TreeSet<>(all).stream().filter(name -> !others.contains(name));
+  }
+
+  private static String betterControlRegion(DeploymentFacts deployment) {
+    String region = deployment.betterControlRegion();
+    return region == null
+        ? ""
+        : " Region " + region + " has fewer primaries and is a better place for it.";
   }
 }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param age the time since its last heartbeat
  * @param leads whether it holds the leader lease
  * @param region its region code; null if not configured
+ * @param nearControlPrimary whether the control primary responds to it as fast as within one region
+ * @param stallReason why its watchdog ended this or an earlier run in the last ten minutes;
+ *     otherwise null
  */
 public record RunningInstance(
     String name,
@@ -22,7 +25,9 @@ public record RunningInstance(
     Instant startedAt,
     Duration age,
     boolean leads,
-    @Nullable String region) {
+    @Nullable String region,
+    boolean nearControlPrimary,
+    @Nullable String stallReason) {
   /** An instance without a heartbeat for this long counts as lost. */
   public static final Duration LOST_AFTER = Duration.ofSeconds(10);
 }

@@ -32,6 +32,7 @@ import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
@@ -62,6 +63,7 @@ import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
 import org.failoverdashboard.failover.internal.orders.ScheduledSwitchoverStore;
+import org.failoverdashboard.failover.internal.readiness.ControlPlacement;
 import org.failoverdashboard.failover.internal.readiness.DefaultTakeoverService;
 import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
@@ -184,10 +186,7 @@ public final class FailoverAssembly {
             given.connections(),
             given.monitors(),
             snapshotFactory::ifPrimaryLost,
-            new DeploymentFacts(
-                given.rejoinCommand().isPresent(),
-                given.rejoinCommand().filter(RejoinCommand::usesApplicationName).isPresent(),
-                given.controlRegion().orElse(null)),
+            this::deploymentFacts,
             ownershipStore::of,
             managers,
             markerWriter::reconcile,
@@ -349,6 +348,27 @@ public final class FailoverAssembly {
    */
   private boolean routesClients(ClusterId cluster) {
     return managers.manages(cluster) || !readiness.cached(cluster).watchedOnly();
+  }
+
+  private DeploymentFacts deploymentFacts() {
+    List<RunningInstance> instances = given.instances().all();
+    Optional<String> controlRegion =
+        given.controlRegion().or(() -> ControlPlacement.detect(instances));
+    return new DeploymentFacts(
+        given.rejoinCommand().isPresent(),
+        given.rejoinCommand().filter(RejoinCommand::usesApplicationName).isPresent(),
+        controlRegion.orElse(null),
+        controlRegion
+            .flatMap(region -> ControlPlacement.betterRegion(region, instances, primaryRegions()))
+            .orElse(null),
+        List.of());
+  }
+
+  private List<String> primaryRegions() {
+    return given.inventory().clusters().stream()
+        .flatMap(cluster -> Optional.ofNullable(cluster.primary()).flatMap(cluster::node).stream())
+        .map(Node::region)
+        .toList();
   }
 
   public ClientPaths clientPaths() {

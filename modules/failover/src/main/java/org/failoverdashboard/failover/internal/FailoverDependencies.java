@@ -13,6 +13,7 @@ import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
@@ -39,6 +40,7 @@ public record FailoverDependencies(
     EventStore events,
     ControlDatabase control,
     Optional<String> controlRegion,
+    InstanceRegistry instances,
     MonitoringService monitors,
     NodeConnections connections,
     Inventory inventory,

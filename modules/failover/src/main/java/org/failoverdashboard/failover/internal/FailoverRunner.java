@@ -2,6 +2,8 @@ package org.failoverdashboard.failover.internal;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
 import org.failoverdashboard.failover.internal.clients.ClientRouter;
@@ -101,6 +103,17 @@ public final class FailoverRunner {
   public void inventoryChanged() {
     supervisorRegistry.reconcile();
     clients.inventoryChanged();
+  }
+
+  /** Returns the decision loop of each cluster, without taking a lock. */
+  public List<LoopProgress> supervisorProgress() {
+    return supervisorRegistry.progress();
+  }
+
+  /** Gives up leadership for the rest of this run. */
+  public void resign() {
+    leaderElection.resign();
+    perform(FailoverTask.LEAD);
   }
 
   /** Waits for running failovers, stops the supervisors and releases the leader lease. */

@@ -13,8 +13,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -39,9 +41,10 @@ final class SupervisorRegistry implements FailoverCapability {
 
   private static final int REHEARSED_AT_ONCE = 2;
 
-  private record Running(ClusterSupervisor supervisor, Thread thread) {}
+  private record Running(ClusterSupervisor supervisor, Thread thread, AtomicLong rounds) {}
 
-  private record SemaphoreSignal(Semaphore rung) implements ClusterSupervisor.WakeSignal {
+  private record SemaphoreSignal(Semaphore rung, AtomicLong rounds)
+      implements ClusterSupervisor.WakeSignal {
     @Override
     public void signal() {
       if (rung.availablePermits() == 0) {
@@ -51,6 +54,7 @@ final class SupervisorRegistry implements FailoverCapability {
 
     @Override
     public void await() throws InterruptedException {
+      rounds.incrementAndGet();
       rung.acquire();
       rung.drainPermits();
     }
@@ -220,9 +224,16 @@ final class SupervisorRegistry implements FailoverCapability {
     List.copyOf(running.keySet()).forEach(this::stop);
   }
 
+  List<LoopProgress> progress() {
+    return running.values().stream()
+        .map(supervised -> new LoopProgress(supervised.thread(), supervised.rounds().get()))
+        .toList();
+  }
+
   private Running start(ClusterId cluster) {
+    AtomicLong rounds = new AtomicLong();
     ClusterSupervisor supervisor =
-        supervisors.apply(cluster, new SemaphoreSignal(new Semaphore(0)));
+        supervisors.apply(cluster, new SemaphoreSignal(new Semaphore(0), rounds));
     Consumer<RuntimeException> failures =
         unexpected ->
             LOG.log(
@@ -232,7 +243,7 @@ final class SupervisorRegistry implements FailoverCapability {
     Thread thread = threads.newThread(() -> untilInterrupted(() -> supervisor.run(failures)));
     thread.setName("supervise-" + cluster);
     thread.start();
-    return new Running(supervisor, thread);
+    return new Running(supervisor, thread, rounds);
   }
 
   @FunctionalInterface

@@ -49,6 +49,8 @@ class RegionComponentsTest {
         Instant.EPOCH,
         Duration.ofSeconds(silentSeconds),
         name.equals("fra-1"),
-        region);
+        region,
+        false,
+        null);
   }
 }

@@ -17,7 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -51,7 +53,11 @@ import org.jspecify.annotations.Nullable;
 /** Runs a monitor for each node in the inventory and provides their latest results. */
 final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private record NodeThread(
-      Node node, NodeMonitor monitor, Thread thread, ConnectionThread connections) {}
+      Node node,
+      NodeMonitor monitor,
+      Thread thread,
+      AtomicLong probes,
+      ConnectionThread connections) {}
 
   private record ConnectionThread(ExitEvidence evidence, Thread thread) {}
 
@@ -200,6 +206,12 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
   }
 
+  List<LoopProgress> progress() {
+    return running.values().stream()
+        .map(node -> new LoopProgress(node.thread(), node.probes().get()))
+        .toList();
+  }
+
   synchronized void stopAll() {
     List.copyOf(writing.keySet()).forEach(this::stopWrites);
     for (NodeId node : List.copyOf(running.keySet())) {
@@ -225,8 +237,15 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       stop(node.id());
       connections = probeConnections(watch, node, server);
     }
+    AtomicLong probes = new AtomicLong();
+    NodeMonitor.Sink sink = sink(watch, node);
+    NodeMonitor.Sink countingSink =
+        (result, atNanos) -> {
+          sink.observed(result, atNanos);
+          probes.incrementAndGet();
+        };
     NodeMonitor monitor =
-        new NodeMonitor(server, cluster.policy(), connections.evidence(), sink(watch, node), time);
+        new NodeMonitor(server, cluster.policy(), connections.evidence(), countingSink, time);
     String name = cluster.name() + "-" + node.name();
     Thread probing =
         startLoop(
@@ -235,7 +254,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
               server.awaitPermit();
               monitor.run();
             });
-    running.put(node.id(), new NodeThread(node, monitor, probing, connections));
+    running.put(node.id(), new NodeThread(node, monitor, probing, probes, connections));
   }
 
   private ConnectionThread probeConnections(

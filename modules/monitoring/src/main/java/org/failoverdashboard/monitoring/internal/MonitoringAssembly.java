@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.ProbeProgress;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -63,6 +64,10 @@ public final class MonitoringAssembly {
 
   public LiveClusterViews liveState() {
     return monitorRegistry;
+  }
+
+  ProbeProgress progress() {
+    return monitorRegistry::progress;
   }
 
   public NodeConnections connections() {

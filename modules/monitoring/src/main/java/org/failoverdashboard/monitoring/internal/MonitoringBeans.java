@@ -10,6 +10,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.ProbeProgress;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -60,5 +61,11 @@ class MonitoringBeans {
   @Singleton
   LiveClusterViews liveState(MonitoringAssembly monitoring) {
     return monitoring.liveState();
+  }
+
+  @Produces
+  @Singleton
+  ProbeProgress progress(MonitoringAssembly monitoring) {
+    return monitoring.progress();
   }
 }

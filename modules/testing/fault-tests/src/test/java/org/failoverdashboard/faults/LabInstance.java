@@ -2,6 +2,7 @@ package org.failoverdashboard.faults;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -82,6 +83,7 @@ final class LabInstance implements AutoCloseable {
                 (_, _) -> {},
                 control,
                 Optional.empty(),
+                List::of,
                 monitoring.monitors(),
                 monitoring.connections(),
                 inventory,

@@ -29,14 +29,23 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   /** How long the previous run of a restarted instance is kept. */
   private static final Duration REPLACED = Duration.ofSeconds(10);
 
+  /** Zones of one region are up to 2 ms apart. */
+  private static final Duration SAME_REGION = Duration.ofMillis(4);
+
+  /** Load can only lengthen a round trip, so one fast query among this many is enough. */
+  private static final int LATENCY_SAMPLES = 15;
+
   private static final String SAY =
       """
       with forgotten as (
         delete from observer
         where seen_at < clock_timestamp() - ? * interval '1 ms'
            or name = ? and run <> ? and seen_at < clock_timestamp() - ? * interval '1 ms')
-      insert into observer (run, name, region) values (?, ?, ?)
-      on conflict (run) do update set seen_at = clock_timestamp()
+      insert into observer (run, name, region, near_control_primary, stall_reason, stalled_at)
+      select ?, own.name, ?, ?, stall_reason, stalled_at from (values (?)) own (name)
+      left join observer earlier using (name) order by stalled_at desc nulls last limit 1
+      on conflict (run) do update
+      set seen_at = clock_timestamp(), near_control_primary = excluded.near_control_primary
       """;
 
   /** A lease holder has the form instance/run. */
@@ -48,8 +57,9 @@ public final class InstanceHeartbeat implements InstanceRegistry {
                select from lease
                where lease.name = ? and lease.expires_at > clock_timestamp()
                  and regexp_replace(lease.holder, '/[^/]*$', '') = observer.name),
-             observer.region
-        from observer order by observer.name, observer.started_at
+             observer.region, observer.near_control_primary,
+             case when stalled_at > clock_timestamp() - interval '10 min' then stall_reason end
+      from observer order by observer.name, observer.started_at
       """;
 
   private record Reading(List<RunningInstance> observers, long atNanos) {}
@@ -60,6 +70,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   private final @Nullable String region;
   private final Time time;
   private volatile Reading last;
+  private long slowQueries = LATENCY_SAMPLES;
 
   /**
    * @param region this instance's region code; null if not configured
@@ -88,7 +99,9 @@ public final class InstanceHeartbeat implements InstanceRegistry {
                 it.startedAt(),
                 it.age().plus(since),
                 it.leads() && current,
-                it.region()))
+                it.region(),
+                it.nearControlPrimary(),
+                it.stallReason()))
         .filter(it -> it.age().compareTo(SHOWN) < 0)
         .toList();
   }
@@ -104,13 +117,24 @@ public final class InstanceHeartbeat implements InstanceRegistry {
           run,
           REPLACED.toMillis(),
           run,
-          name,
-          region);
+          region,
+          slowQueries < LATENCY_SAMPLES,
+          name);
       long asked = time.nanoTime();
       last =
           new Reading(
               List.copyOf(Sql.list(connection, READ, this::observer, LeaderLease.NAME)), asked);
+      slowQueries = time.nanoTime() - asked < SAME_REGION.toNanos() ? 0 : slowQueries + 1;
     }
+  }
+
+  /** Records the watchdog's finding, for which the leader instance raises an alert. */
+  public void reportStall(String reason) throws SQLException {
+    Sql.update(
+        database,
+        "update observer set stall_reason = ?, stalled_at = clock_timestamp() where run = ?",
+        reason,
+        run);
   }
 
   /** Deregisters this instance at shutdown. */
@@ -126,6 +150,8 @@ public final class InstanceHeartbeat implements InstanceRegistry {
         Sql.instant(row, "started_at"),
         Duration.ofMillis(row.getLong(4)),
         row.getBoolean(5),
-        row.getString(6));
+        row.getString(6),
+        row.getBoolean(7),
+        row.getString(8));
   }
 }

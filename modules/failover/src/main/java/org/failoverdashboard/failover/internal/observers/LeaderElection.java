@@ -21,6 +21,7 @@ public final class LeaderElection {
   private final Inventory inventory;
   private final BooleanSupplier needed;
   private boolean blind;
+  private volatile boolean resigned;
 
   /**
    * @param needed whether a server still responds to this instance, or no other instance runs
@@ -35,6 +36,10 @@ public final class LeaderElection {
    * Renews or releases the lease. Either is a write, which proves the control database writable.
    */
   public void renew() throws SQLException {
+    if (resigned) {
+      lease.release();
+      return;
+    }
     String why = ineligibleReason();
     if (why == null) {
       lease.renew();
@@ -49,6 +54,11 @@ public final class LeaderElection {
           why);
     }
     blind = why != null;
+  }
+
+  /** Makes every later renewal release the lease. */
+  public void resign() {
+    resigned = true;
   }
 
   /** Returns why no password is usable; null if this instance may lead. */

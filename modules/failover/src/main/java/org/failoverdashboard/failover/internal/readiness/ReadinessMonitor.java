@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -96,7 +97,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final ServerInspector inspector;
   private final MonitoringService monitors;
   private final Function<ClusterObserved, DecisionSnapshot> situation;
-  private final DeploymentFacts deploymentFacts;
+  private final Supplier<DeploymentFacts> deploymentFacts;
   private final Function<ClusterId, OwnershipRecord> titles;
   private final ManagerClient managerClient;
   private final BiPredicate<ClusterObserved, OwnershipResolver> holds;
@@ -124,7 +125,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       NodeConnections connections,
       MonitoringService monitors,
       Function<ClusterObserved, DecisionSnapshot> situation,
-      DeploymentFacts deploymentFacts,
+      Supplier<DeploymentFacts> deploymentFacts,
       Function<ClusterId, OwnershipRecord> titles,
       ManagerClient managerClient,
       BiPredicate<ClusterObserved, OwnershipResolver> holds,
@@ -332,7 +333,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             managerClient.manager(id(seen)),
             "it was just configured and has not been contacted yet");
     OwnershipResolver acts = new OwnershipResolver(servers, titles.apply(id(seen)), unasked);
-    return ReadinessTable.of(situation.apply(seen), deploymentFacts, acts, time.now());
+    return ReadinessTable.of(situation.apply(seen), deploymentFacts.get(), acts, time.now());
   }
 
   @Override
@@ -376,7 +377,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedProblems.put(cluster.id(), problems);
     Readiness now =
         ReadinessTable.of(
-            situation.apply(seen), deploymentFacts.withClientProblems(problems), acts, time.now());
+            situation.apply(seen),
+            deploymentFacts.get().withClientProblems(problems),
+            acts,
+            time.now());
     Optional<Readiness> last = latest(cluster.id());
     known.compute(cluster.id(), (id, before) -> after(seen, acts, before, now));
     if (!last.map(Readiness::findings).equals(Optional.of(now.findings()))) {

@@ -68,7 +68,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
           this,
           this,
           seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
-          new DeploymentFacts(true, true, null),
+          () -> new DeploymentFacts(true, true, null),
           cluster -> OwnershipRecord.of(new UUID(0, 9)),
           new DeclaredPatroni(),
           (cluster, acts) -> true,
