@@ -15,6 +15,8 @@ import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /** How tests set the built program up, and get at it. */
@@ -58,8 +60,14 @@ public final class Programs {
     return tuned;
   }
 
+  /** With the fastest profile's timeout, a busy machine would look like a failed primary. */
+  public static PolicyForm testPolicy() {
+    return PolicyForm.fastest(16L << 20, 0L, 0L)
+        .with(PolicyField.SILENCE_LIMIT_MS, Policy.DEFAULT.silenceLimit().toMillis());
+  }
+
   public static InventoryForm withoutCoolDown(InventoryForm inventory) {
-    PolicyForm policy = PolicyForm.fastest(16L << 20, 0L, 0L);
+    PolicyForm policy = testPolicy();
     List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
     return new InventoryForm(
         inventory.regions(),

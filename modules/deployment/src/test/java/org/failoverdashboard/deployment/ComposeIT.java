@@ -2,7 +2,7 @@ package org.failoverdashboard.deployment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -51,7 +51,7 @@ final class ComposeIT {
 
   @BeforeEach
   void makeHosts() throws Exception {
-    assumeTrue(
+    assertTrue(
         start("probe", List.of("unshare", "--mount", "--net", "--pid", "--fork", "true"), Map.of())
                 .waitFor()
             == 0,

@@ -1,7 +1,7 @@
 package org.failoverdashboard.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -50,13 +50,13 @@ final class ImageIT {
   @BeforeEach
   void whatItTakesIsThere() throws IOException {
     for (String program : List.of("buildah", "podman", "runc")) {
-      assumeTrue(
+      assertTrue(
           Stream.of(System.getenv("PATH").split(":", -1))
               .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
           "No image is tried: there is no " + program + " here");
     }
     Path releases = REPOSITORY.resolve("target/release");
-    assumeTrue(
+    assertTrue(
         Files.isDirectory(releases) && hasArchive(releases),
         "No image is tried: ./failover package has made no release to put into it");
   }

@@ -2,7 +2,7 @@ package org.failoverdashboard.deployment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -48,7 +48,7 @@ final class KubernetesIT {
   @BeforeEach
   void startControlPlane() throws IOException {
     for (String program : PROGRAMS) {
-      assumeTrue(
+      assertTrue(
           Stream.of(System.getenv("PATH").split(":", -1))
               .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
           "No Kubernetes is tried: there is no " + program + " here (docs/development/testing.md)");

@@ -1,12 +1,15 @@
 package org.failoverdashboard.lab;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,6 +29,7 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.LabSpec.NodeSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 
 /**
  * A cluster of real PostgreSQL servers that stream to each other, through fault proxies unless its
@@ -118,7 +122,37 @@ public final class LabCluster implements AutoCloseable {
     return nodes.stream().filter(LabNode::isPrimary).findFirst();
   }
 
-  /** For observers: may promote and configure; also what the standbys stream with. */
+  /**
+   * Runs a statement on the primary that gives the dashboard's user more than roles.sql does, and
+   * waits for the standbys.
+   */
+  private void grant(String statement) {
+    LabNode primary = primary().orElseThrow();
+    SqlClient.on(primary).execute("SET synchronous_commit = local", statement);
+    String replayed =
+        "SELECT coalesce(pg_last_wal_replay_lsn() >= '%s', true)"
+            .formatted(SqlClient.on(primary).text("SELECT pg_current_wal_flush_lsn()"));
+    if (!await(
+        () ->
+            nodes.stream()
+                .filter(node -> node != primary)
+                .allMatch(node -> SqlClient.on(node).holds(replayed)))) {
+      throw new LabException("The standbys of " + name() + " did not replay: " + statement);
+    }
+  }
+
+  /** Adds the optional privilege of roles.sql that detects diverged timelines. */
+  public void grantHistoryFiles() {
+    grant(
+        "GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO failover_watch");
+  }
+
+  /** For tests of what only a superuser can do. */
+  public void grantSuperuser() {
+    grant("ALTER ROLE failover SUPERUSER");
+  }
+
+  /** The user of the dashboard and the standbys, with the privileges of roles.sql. */
   public Credentials observer() {
     return new Credentials("failover", secrets.observer(), "postgres");
   }
@@ -215,11 +249,19 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  private void createRolesAndTable(LabNode primary) throws SQLException {
+  private static String rolesScript() throws IOException {
+    try (InputStream script =
+        Objects.requireNonNull(NodeSetupScript.class.getResourceAsStream("roles.sql"))) {
+      return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private void createRolesAndTable(LabNode primary) throws SQLException, IOException {
     execute(
         primary,
         "postgres",
-        "CREATE ROLE failover SUPERUSER LOGIN REPLICATION PASSWORD '%s'"
+        rolesScript(),
+        "CREATE ROLE failover LOGIN REPLICATION PASSWORD '%s' IN ROLE failover_act"
             .formatted(secrets.observer()),
         "CREATE ROLE writer LOGIN PASSWORD '%s'".formatted(secrets.writer()),
         "CREATE DATABASE app OWNER writer STRATEGY file_copy");

@@ -2,7 +2,7 @@ package org.failoverdashboard.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -51,10 +51,10 @@ final class DebianPackageIT {
   }
 
   private void makeDebian() throws Exception {
-    assumeTrue(
+    assertTrue(
         System.getProperty("user.name").equals("root"),
         "The Debian package is not tried: only root may make a Debian to install it in");
-    assumeTrue(
+    assertTrue(
         Files.isExecutable(Path.of("/usr/sbin/debootstrap")),
         "The Debian package is not tried: there is no debootstrap here");
     String release = setting(Files.readString(Path.of("/etc/os-release")), "VERSION_CODENAME");
@@ -65,7 +65,7 @@ final class DebianPackageIT {
             .redirectErrorStream(true)
             .redirectOutput(LOG.toFile())
             .start();
-    assumeTrue(
+    assertTrue(
         made.waitFor() == 0,
         "The Debian package is not tried: debootstrap could not fetch a Debian, see " + LOG);
   }
@@ -79,7 +79,7 @@ final class DebianPackageIT {
   @Test
   void systemdReadsAllOfItsUnit() throws Exception {
     Path tool = Path.of("/usr/bin/systemd-analyze");
-    assumeTrue(Files.isExecutable(tool), "The unit is not tried: there is no systemd-analyze here");
+    assertTrue(Files.isExecutable(tool), "The unit is not tried: there is no systemd-analyze here");
     String root = debian.toString();
     done("dpkg-deb", "--extract", ReleaseIT.released(".deb").toString(), root);
     // The targets that it names.

@@ -147,7 +147,8 @@ final class FourEyesIT {
     String path = "/clusters/catalog/policy";
     String version = staff.admin().rest("GET", path, "").headers().firstValue("ETag").orElseThrow();
     String body =
-        "{%s\"max_loss_bytes\":16777216,\"cool_down_ms\":0,\"warm_up_ms\":0}".formatted(changed);
+        "{%s\"max_loss_bytes\":16777216,\"cool_down_ms\":0,\"warm_up_ms\":0,\"silence_limit_ms\":3000}"
+            .formatted(changed);
     assertThat(staff.admin().put(path, version, body)).isEqualTo(200);
   }
 

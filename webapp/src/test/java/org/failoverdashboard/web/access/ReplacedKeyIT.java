@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program ended, its secret key replaced, and started again: who was signed in still is. */
-@Tag("slow")
+@Tag("long")
 final class ReplacedKeyIT {
   private static final String OF_NODE = "node-secret-4715-kept";
   private static final String NODE =

@@ -52,7 +52,7 @@ final class SecretsInLogsIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void logsInJsonHoldNoneEither() throws Exception {
     RunningSystem system = RunningSystem.get();
     Path directory = system.directory("json");

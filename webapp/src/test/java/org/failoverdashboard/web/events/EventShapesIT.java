@@ -16,12 +16,14 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever the running system has recorded by now, for this test and for those before it, has the
  * fields that the stored samples of its type and version have.
  */
+@Order(Integer.MAX_VALUE - 1)
 class EventShapesIT {
   private final RunningSystem system = RunningSystem.get();
   private final EventSamples samples = EventSamples.read();

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * nothing is done, everything is shown, and the failover follows by itself.
  */
 @Tag("long")
+@Tag("fault")
 final class ControlDatabaseLostIT extends FleetTestBase {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
   private static final Duration SLOW = Duration.ofMillis(1_500);
@@ -51,7 +53,7 @@ final class ControlDatabaseLostIT extends FleetTestBase {
       fleet
           .observers()
           .forEach(it ->
-              await.always(
+              Eventually.keepsHolding(
                   it + " to say so all the time",
                   Duration.ofSeconds(2),
                   () -> it.degraded("control_database")));
@@ -68,7 +70,7 @@ final class ControlDatabaseLostIT extends FleetTestBase {
       fleet
           .observers()
           .forEach(it ->
-              await.until(
+              Eventually.holds(
                   it + " to say that all is well with the control database",
                   () -> !it.degraded("control_database")));
     }
@@ -76,7 +78,7 @@ final class ControlDatabaseLostIT extends FleetTestBase {
 
   private void awaitDegraded() {
     for (FleetInstance observer : fleet.observers()) {
-      await.until(
+      Eventually.holds(
           observer + " to say that the control database is gone",
           () -> observer.degraded("control_database"));
     }
@@ -85,11 +87,11 @@ final class ControlDatabaseLostIT extends FleetTestBase {
   /** No standby was touched, and every observer goes on showing the dead primary. */
   private void nothingIsDone(String how, LabNode killed, Map<String, String> upstreams) {
     for (FleetInstance observer : fleet.observers()) {
-      await.until(
+      Eventually.holds(
           observer + " to show a dead primary while the control database is " + how,
           () -> observer.says(InstanceFleet.ORDERS, "PRIMARY_DEAD"));
     }
-    await.always(
+    Eventually.keepsHolding(
         "nobody is touched while the control database is " + how,
         LONG_ENOUGH,
         () ->

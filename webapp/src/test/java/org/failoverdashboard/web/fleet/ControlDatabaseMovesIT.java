@@ -18,6 +18,7 @@ import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * old server, which goes on taking writes.
  */
 @Tag("long")
+@Tag("fault")
 final class ControlDatabaseMovesIT {
   private static final String OLD = "127.0.201.1";
   private static final String NEW = "127.0.202.1";
@@ -42,7 +44,6 @@ final class ControlDatabaseMovesIT {
 
   @TempDir private Path directory;
   private final Time time = new SystemTime();
-  private final Await await = new Await(time);
 
   @Test
   void theObserverLeavesTheOldServerAndLeadsOnTheNewOne() throws IOException {
@@ -56,16 +57,16 @@ final class ControlDatabaseMovesIT {
         LibertyServer observer = observer(old, secrets, port)) {
       nameLeadsTo(OLD);
       observer.start();
-      await.until("it has its tables", START, () -> hasLease(old) && hasLease(standby));
-      await.until("it leads", START, () -> old.leader().isPresent());
+      Eventually.holds("it has its tables", START, () -> hasLease(old) && hasLease(standby));
+      Eventually.holds("it leads", START, () -> old.leader().isPresent());
 
       assertThat(standby.rows("select pg_promote()")).containsExactly("t");
-      await.until("the copied lease has run out", () -> standby.leader().isEmpty());
+      Eventually.holds("the copied lease has run out", () -> standby.leader().isEmpty());
       assertThat(old.leader()).as("while the name leads there").contains("one");
       nameLeadsTo(NEW);
 
-      await.until("it leads on the new server", SOON, () -> standby.leader().isPresent());
-      await.until(
+      Eventually.holds("it leads on the new server", SOON, () -> standby.leader().isPresent());
+      Eventually.holds(
           "it has left the old one",
           SOON,
           () -> old.leader().isEmpty() && old.rows(SESSIONS).isEmpty());

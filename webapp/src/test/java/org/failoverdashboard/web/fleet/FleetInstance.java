@@ -20,6 +20,7 @@ import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.page.BrowserProfile;
 import org.failoverdashboard.web.page.Chromium;
 
@@ -33,6 +34,8 @@ final class FleetInstance implements AutoCloseable {
   private final FleetNetwork network;
   private final DashboardClient client;
   private final String adminPassword;
+  private final int agentPort = PortAllocator.shared().next();
+  private final int debugPort = PortAllocator.shared().next();
 
   /**
    * @param directory of the fleet; the observer's own is below it
@@ -56,7 +59,11 @@ final class FleetInstance implements AutoCloseable {
     network.writeHosts(hosts);
     Map<String, String> environment = new HashMap<>(shared);
     environment.put("FAILOVER_OBSERVER", name);
-    environment.put("FAILOVER_DB_HOST", network.toDatabase().address().host());
+    environment.put("FAILOVER_AGENT_PORT", Integer.toString(agentPort));
+    // Earlier releases cannot get past an unresponsive host.
+    String firstHost =
+        repository.equals(Programs.REPOSITORY) ? network.unresponsiveHost() + "," : "";
+    environment.put("FAILOVER_DB_HOST", firstHost + network.toDatabase().address().host());
     environment.put("FAILOVER_DB_PORT", Integer.toString(network.toDatabase().address().port()));
     environment.put(
         "FAILOVER_REDIS_URL",
@@ -77,10 +84,20 @@ final class FleetInstance implements AutoCloseable {
     this.client = DashboardClient.of(liberty.uri(), secrets.adminPassword());
   }
 
-  private static List<String> optionsWith(Path hosts) {
+  private List<String> optionsWith(Path hosts) {
     List<String> options = new ArrayList<>(SMALL_AND_QUICK);
     options.add("-Djdk.net.hosts.file=" + hosts);
+    options.add(
+        "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + debugPort);
     return options;
+  }
+
+  int agentPort() {
+    return agentPort;
+  }
+
+  int debugPort() {
+    return debugPort;
   }
 
   String name() {

@@ -25,6 +25,7 @@ final class FleetNetwork implements AutoCloseable {
   private final Map<String, FaultProxy> nodes = new LinkedHashMap<>();
   private final FaultProxy database;
   private final FaultProxy redis;
+  private final FaultProxy unresponsive;
 
   /**
    * @param number of the observer; names its loopback address
@@ -33,6 +34,8 @@ final class FleetNetwork implements AutoCloseable {
       int number, List<LabCluster> clusters, HostPort database, HostPort redis, Time time) {
     this.address = "127.0." + number + ".1";
     this.database = FaultProxy.forClients(database, time);
+    this.unresponsive = FaultProxy.forClients(database, time);
+    unresponsive.fault(LinkFault.SILENT);
     this.redis = FaultProxy.forClients(redis, time);
     for (LabCluster cluster : clusters) {
       for (LabNode node : cluster.nodes()) {
@@ -73,6 +76,11 @@ final class FleetNetwork implements AutoCloseable {
     return database;
   }
 
+  /** A control database host that accepts connections and never responds. */
+  HostPort unresponsiveHost() {
+    return unresponsive.address();
+  }
+
   FaultProxy toRedis() {
     return redis;
   }
@@ -89,6 +97,7 @@ final class FleetNetwork implements AutoCloseable {
   @Override
   public void close() {
     all().forEach(FaultProxy::close);
+    unresponsive.close();
   }
 
   private List<FaultProxy> all() {

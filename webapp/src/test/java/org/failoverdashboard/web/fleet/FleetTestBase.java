@@ -5,7 +5,6 @@ import org.junit.jupiter.api.AfterEach;
 /** The base of tests that share the fleet and must leave it healthy. */
 abstract class FleetTestBase {
   final InstanceFleet fleet = InstanceFleet.get();
-  final Await await = fleet.await();
 
   @AfterEach
   void leaveWhole() {

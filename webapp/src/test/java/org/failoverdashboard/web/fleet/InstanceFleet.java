@@ -20,6 +20,7 @@ import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.Lab;
@@ -36,7 +37,7 @@ import org.failoverdashboard.web.Programs;
  * database, which also tests the migration lock. All tests in a JVM share them and must leave them
  * healthy.
  */
-final class InstanceFleet {
+final class InstanceFleet implements AutoCloseable {
   static final String ORDERS = "orders";
   private static final int FIRST_NETWORK = 101;
 
@@ -45,7 +46,6 @@ final class InstanceFleet {
 
   private final Path directory = TempDirectories.passable("failover-fleet");
   private final Time time = new SystemTime();
-  private final Await await = new Await(time);
   private final InstallationSecrets secrets = InstallationSecrets.in(directory);
   private final FleetControlDatabase database =
       FleetControlDatabase.start(directory, secrets, time);
@@ -54,6 +54,7 @@ final class InstanceFleet {
   private final LabControlServer control;
   private final KeyStoreFile keyStore;
   private final List<FleetInstance> observers = new ArrayList<>();
+  private final Thread shutdownHook = new Thread(this::end);
   private int networks = FIRST_NETWORK;
 
   /**
@@ -76,7 +77,7 @@ final class InstanceFleet {
                 ORDERS, directory.resolve(ORDERS), "eu-central-1", "us-east-1", "ap-southeast-2"),
             time);
     control = LabControlServer.start(new Lab(List.of(orders), time), directory, time);
-    Runtime.getRuntime().addShutdownHook(new Thread(this::end));
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     add("one", build);
     add("two", build);
     add("three", build);
@@ -92,10 +93,6 @@ final class InstanceFleet {
 
   static InstanceFleet get() {
     return Holder.FLEET;
-  }
-
-  Await await() {
-    return await;
   }
 
   Time time() {
@@ -167,7 +164,7 @@ final class InstanceFleet {
 
   /** The observer that leads; waits until one does. */
   FleetInstance leader() {
-    return await.answer("a leader", Await.LIMIT, this::leading);
+    return Eventually.value("a leader", Eventually.TIMEOUT, this::leading);
   }
 
   private Optional<FleetInstance> leading() {
@@ -183,11 +180,11 @@ final class InstanceFleet {
         .forEach(observer -> observer.liberty().start());
     observers.forEach(observer -> observer.liberty().awaitReady(START_LIMIT));
     // What they say may be of the time before a switchover that has just ended.
-    await.until(
+    Eventually.holds(
         "the old primary to rejoin",
         () -> orders.nodes().stream().filter(LabNode::isPrimary).count() == 1);
     for (FleetInstance observer : observers) {
-      await.until(
+      Eventually.holds(
           observer + " to say that " + ORDERS + " is healthy",
           () -> observer.says(ORDERS, "HEALTHY") && !observer.degraded("control_database"));
     }
@@ -197,17 +194,17 @@ final class InstanceFleet {
   /** A client that commits about every 10 ms, and has committed once; close it. */
   LabWriter writer() {
     LabWriter writer = LabWriter.start(orders, Duration.ofMillis(10), Duration.ofSeconds(2), time);
-    await.until("the first commit", () -> writer.latest().isPresent());
+    Eventually.holds("the first commit", () -> writer.latest().isPresent());
     return writer;
   }
 
   /** Waits until the newest failover is completed, and another node than that is published. */
   LabNode awaitNewPrimary(LabNode old) {
-    return awaitNewPrimary(old, Await.LIMIT);
+    return awaitNewPrimary(old, Eventually.TIMEOUT);
   }
 
   LabNode awaitNewPrimary(LabNode old, Duration limit) {
-    await.until(
+    Eventually.holds(
         "the end of the failover",
         limit,
         () ->
@@ -217,7 +214,7 @@ final class InstanceFleet {
   }
 
   void awaitWritesOn(LabWriter writer, LabNode node) {
-    await.until(
+    Eventually.holds(
         "writes on " + node.name(),
         () -> writer.latest().filter(it -> it.node().equals(node.name())).isPresent());
   }
@@ -227,7 +224,7 @@ final class InstanceFleet {
     observers.stream()
         .filter(it -> it.liberty().isRunning())
         .forEach(it ->
-            await.until(
+            Eventually.holds(
                 it + " to show " + primary.name() + " as the primary",
                 () -> it.status(ORDERS).path("primary").asText().equals(primary.name())));
   }
@@ -255,6 +252,12 @@ final class InstanceFleet {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public void close() {
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    end();
   }
 
   private void end() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Function;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The leader's process is killed in the middle of a failover; another observer finishes it. */
 @Tag("long")
+@Tag("fault")
 final class LeaderDiesIT extends FleetTestBase {
   /** The lease runs out after six seconds; then the others look for it every second and a half. */
   private static final Duration TAKEN_OVER_WITHIN = Duration.ofSeconds(20);
@@ -45,7 +47,7 @@ final class LeaderDiesIT extends FleetTestBase {
     try (LabWriter writer = fleet.writer();
         FleetBreakpoint fleetBreakpoint = middle.apply(leader)) {
       killed.server().killHost();
-      await.until("the leader in the middle of a failover", fleetBreakpoint::held);
+      Eventually.holds("the leader in the middle of a failover", fleetBreakpoint::held);
       leader.liberty().kill();
       fleetBreakpoint.turnBack();
 
@@ -59,7 +61,7 @@ final class LeaderDiesIT extends FleetTestBase {
       assertThat(fleet.leader()).isNotEqualTo(leader);
       fleet.awaitShownByAll(promoted);
       for (FleetInstance other : fleet.observersBut(leader)) {
-        await.until(
+        Eventually.holds(
             other + " to show that " + leader + " is lost",
             () -> other.shows(leader.name()).path("lost").asBoolean());
       }

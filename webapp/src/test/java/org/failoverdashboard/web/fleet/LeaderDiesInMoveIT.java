@@ -8,6 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.web.page.Chromium;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Somebody watches a region being emptied, and the leader's process is killed meanwhile. */
 @Tag("long")
+@Tag("fault")
 final class LeaderDiesInMoveIT extends FleetTestBase {
   /** Until a killed observer runs again, or an old primary was copied, on a busy machine. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -43,7 +45,7 @@ final class LeaderDiesInMoveIT extends FleetTestBase {
             .send("POST", "/api/v1/regions/" + region + "/return", "{\"reason\": \"it is over\"}");
     if (back.status() < 300) {
       String move = "/api/v1/moves/" + back.body().path("move").path("id").asText();
-      await.until(
+      Eventually.holds(
           "the way home",
           LIMIT,
           () -> fleet.leader().get(move).path("move").path("ended_at").isTextual());
@@ -71,7 +73,7 @@ final class LeaderDiesInMoveIT extends FleetTestBase {
 
     try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforePublishing(fleet.database())) {
       page.locator("[data-do=go-on]").click();
-      await.until("the leader in the middle of the switchover", LIMIT, fleetBreakpoint::held);
+      Eventually.holds("the leader in the middle of the switchover", LIMIT, fleetBreakpoint::held);
 
       leader.liberty().kill();
       fleetBreakpoint.turnBack();

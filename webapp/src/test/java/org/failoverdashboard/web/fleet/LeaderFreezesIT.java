@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * success.
  */
 @Tag("long")
+@Tag("fault")
 final class LeaderFreezesIT extends FleetTestBase {
   private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(10);
   private static final Duration WATCHED_AFTERWARDS = Duration.ofSeconds(5);
@@ -47,12 +49,12 @@ final class LeaderFreezesIT extends FleetTestBase {
       fleet.awaitWritesOn(writer, promoted);
       FleetInstance leadsNow = fleet.leader();
       assertThat(leadsNow).isNotEqualTo(leader);
-      await.until("the pause", () -> fleet.time().nanoTime() - frozen > howLong.toNanos());
+      Eventually.holds("the pause", () -> fleet.time().nanoTime() - frozen > howLong.toNanos());
       List<String> records = records();
 
       leader.liberty().resume();
 
-      await.always(
+      Eventually.keepsHolding(
           "it acts on nothing stale",
           WATCHED_AFTERWARDS,
           () ->
@@ -73,7 +75,7 @@ final class LeaderFreezesIT extends FleetTestBase {
     try (FleetBreakpoint fleetBreakpoint =
         FleetBreakpoint.beforeStep(fleet.database(), step, leader.name())) {
       killed.server().killHost();
-      await.until("the leader in the middle of a failover", fleetBreakpoint::held);
+      Eventually.holds("the leader in the middle of a failover", fleetBreakpoint::held);
       leader.liberty().pause();
       return fleet.time().nanoTime();
     }

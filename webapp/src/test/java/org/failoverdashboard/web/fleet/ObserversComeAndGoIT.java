@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Observers come and go while the others run, who are told nothing. */
 @Tag("long")
+@Tag("fault")
 final class ObserversComeAndGoIT extends FleetTestBase {
   /** Far below the six seconds after which a lease runs out by itself. */
   private static final Duration AT_ONCE = Duration.ofSeconds(4);
@@ -23,14 +25,14 @@ final class ObserversComeAndGoIT extends FleetTestBase {
 
     leader.liberty().stop();
     long stopped = fleet.time().nanoTime();
-    await.until(
+    Eventually.holds(
         "another leader",
         AT_ONCE,
         () -> fleet.database().leader().filter(it -> !it.equals(leader.name())).isPresent());
 
     assertThat(Duration.ofNanos(fleet.time().nanoTime() - stopped)).isLessThan(AT_ONCE);
     for (FleetInstance other : others) {
-      await.until(
+      Eventually.holds(
           other + " to show who leads and who left",
           () -> leads(other, fleet.leader()) && other.shows(leader.name()).isMissingNode());
     }
@@ -53,15 +55,15 @@ final class ObserversComeAndGoIT extends FleetTestBase {
         FleetBreakpoint.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
       String order = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
       leader.client().send("POST", "/api/v1/clusters/orders/switchover", order);
-      await.until("the leader about to take the writers away", fleetBreakpoint::held);
+      Eventually.holds("the leader about to take the writers away", fleetBreakpoint::held);
       primary.replicationProxy().fault(target, LinkFault.SILENT);
     }
-    await.until("nobody to write", () -> other.says(InstanceFleet.ORDERS, "NO_PRIMARY"));
+    Eventually.holds("nobody to write", () -> other.says(InstanceFleet.ORDERS, "NO_PRIMARY"));
 
     leader.liberty().stop();
 
     assertThat(fleet.database().failovers(InstanceFleet.ORDERS).getLast()).isEqualTo("ABANDONED");
-    await.until("writes as before", () -> other.says(InstanceFleet.ORDERS, "HEALTHY"));
+    Eventually.holds("writes as before", () -> other.says(InstanceFleet.ORDERS, "HEALTHY"));
     primary.replicationProxy().heal();
   }
 
@@ -71,7 +73,7 @@ final class ObserversComeAndGoIT extends FleetTestBase {
     try {
       fleet.awaitWhole();
       for (FleetInstance observer : fleet.observers()) {
-        await.until(observer + " to show the fourth", () -> sees(observer.shows("four")));
+        Eventually.holds(observer + " to show the fourth", () -> sees(observer.shows("four")));
       }
       // Only the fourth and one other are left to see the primary die: both votes are needed.
       LabNode killed = fleet.orders().primary().orElseThrow();
@@ -79,7 +81,7 @@ final class ObserversComeAndGoIT extends FleetTestBase {
       FleetInstance another =
           leader.equals(fourth) ? fleet.observersBut(fourth).getFirst() : leader;
       fleet.observersBut(another, fourth).forEach(it -> it.liberty().kill());
-      await.until("a leader", () -> fleet.database().leader().isPresent());
+      Eventually.holds("a leader", () -> fleet.database().leader().isPresent());
 
       killed.server().killHost();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.AfterEach;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Observers lose the primary, which its standbys still hear: nothing may be done. */
 @Tag("long")
+@Tag("fault")
 final class OneObserverLosesThePrimaryIT extends FleetTestBase {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(6);
 
@@ -42,11 +44,11 @@ final class OneObserverLosesThePrimaryIT extends FleetTestBase {
     fleet.observers().forEach(observer -> observer.fault(primary, LinkFault.SILENT));
 
     for (FleetInstance observer : fleet.observers()) {
-      await.until(
+      Eventually.holds(
           observer + " to say that it is unreachable",
           () -> observer.says(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
     }
-    await.always(
+    Eventually.keepsHolding(
         "no failover",
         LONG_ENOUGH,
         () -> fleet.database().failovers(InstanceFleet.ORDERS).equals(failovers));
@@ -58,10 +60,10 @@ final class OneObserverLosesThePrimaryIT extends FleetTestBase {
   private void loses(FleetInstance one, LinkFault fault) {
     one.fault(primary, fault);
 
-    await.until(
+    Eventually.holds(
         one + " to say that it is unreachable",
         () -> one.says(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
-    await.always(
+    Eventually.keepsHolding(
         "no failover, and the others see nothing",
         LONG_ENOUGH,
         () ->

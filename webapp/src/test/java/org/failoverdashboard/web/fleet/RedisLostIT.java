@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Redis goes away for all observers: what is decided and pushed goes on without it. */
 @Tag("long")
+@Tag("fault")
 final class RedisLostIT extends FleetTestBase {
   private static final Duration SLOW = Duration.ofSeconds(2);
 
@@ -45,7 +47,7 @@ final class RedisLostIT extends FleetTestBase {
   void flushedItFillsAgainByItself() {
     fleet.flushRedis();
 
-    await.until("Redis to hold what every observer sees", () -> fleet.viewsInRedis() == 3);
+    Eventually.holds("Redis to hold what every observer sees", () -> fleet.viewsInRedis() == 3);
     awaitSharing();
   }
 
@@ -55,7 +57,7 @@ final class RedisLostIT extends FleetTestBase {
     try (LabWriter writer = fleet.writer()) {
       for (FleetInstance observer : fleet.observers()) {
         browsers.add(observer.listen());
-        await.until(observer + " to say so", () -> observer.degraded("redis"));
+        Eventually.holds(observer + " to say so", () -> observer.degraded("redis"));
       }
       killed.server().killHost();
       LabNode promoted = fleet.awaitNewPrimary(killed);
@@ -63,8 +65,8 @@ final class RedisLostIT extends FleetTestBase {
 
       assertThat(writer.lostRows(promoted)).isEmpty();
       for (PushRecorder browser : browsers) {
-        await.until("the new primary pushed", () -> pushes(browser, promoted));
-        await.until("the incident pushed", () -> !browser.of("incident").isEmpty());
+        Eventually.holds("the new primary pushed", () -> pushes(browser, promoted));
+        Eventually.holds("the incident pushed", () -> !browser.of("incident").isEmpty());
       }
     } finally {
       browsers.forEach(PushRecorder::close);
@@ -80,7 +82,7 @@ final class RedisLostIT extends FleetTestBase {
   private void awaitSharing() {
     for (FleetInstance observer : fleet.observers()) {
       for (FleetInstance other : fleet.observers()) {
-        await.until(
+        Eventually.holds(
             observer + " to show what " + other + " sees",
             () -> !observer.shows(other.name()).path("sees").isEmpty());
       }

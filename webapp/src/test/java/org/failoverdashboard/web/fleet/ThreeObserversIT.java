@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three observers, each probing for itself, who know each other without having been told. */
 @Tag("long")
+@Tag("fault")
 final class ThreeObserversIT extends FleetTestBase {
 
   @Test
@@ -28,7 +30,7 @@ final class ThreeObserversIT extends FleetTestBase {
   @Test
   void everyOneShowsAllThreeWhoOfThemLeadsAndWhatTheySee() {
     for (FleetInstance observer : fleet.observers()) {
-      await.until(observer + " to show all", () -> showsAll(observer));
+      Eventually.holds(observer + " to show all", () -> showsAll(observer));
       // One that another test started and killed is shown as lost for some minutes.
       List<JsonNode> shown =
           observer.get("/api/v1/observers").valueStream().filter(this::isOfThree).toList();
@@ -59,13 +61,13 @@ final class ThreeObserversIT extends FleetTestBase {
     FleetInstance one = fleet.observersBut(fleet.leader()).getFirst();
     FleetInstance other = fleet.leader();
     try (PushRecorder pushRecorder = other.listen()) {
-      await.until("the snapshot", () -> !pushRecorder.of("snapshot").isEmpty());
+      Eventually.holds("the snapshot", () -> !pushRecorder.of("snapshot").isEmpty());
 
       one.fault(primary, LinkFault.SILENT);
-      await.until(
+      Eventually.holds(
           "what " + one + " sees", () -> pushRecorder.told(one.name(), "PRIMARY_UNREACHABLE"));
       int told = pushRecorder.of("observers").size() + pushRecorder.of("sees").size();
-      await.always(
+      Eventually.keepsHolding(
           "the other's own view stays",
           Duration.ofSeconds(5),
           () -> pushRecorder.diagnoses().stream().allMatch("HEALTHY"::equals));

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("fault")
 final class UpgradeOneByOneIT {
   /** The release before, unpacked, or a checkout of it that was built. */
   private static final Path EARLIER = Programs.REPOSITORY.resolve("target/earlier");
@@ -27,7 +28,7 @@ final class UpgradeOneByOneIT {
   /** The first to be upgraded changes the tables while the others fail over. */
   @Test
   void aPrimaryThatDiesMeanwhileIsReplaced() throws SQLException {
-    assumeTrue(
+    assertTrue(
         Files.isDirectory(EARLIER),
         "No upgrade one by one is tried: the release before is not in " + EARLIER);
     InstanceFleet fleet = new InstanceFleet(EARLIER);

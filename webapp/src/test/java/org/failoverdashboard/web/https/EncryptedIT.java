@@ -22,8 +22,8 @@ import javax.net.ssl.SSLSession;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +55,7 @@ final class EncryptedIT {
   void start() throws Exception {
     installation = new EncryptedInstallation();
     // Until the program has come so far, Liberty shows one that it made itself.
-    await().until("the certificate of the files", () -> ready() == 200);
+    Eventually.holds("the certificate of the files", () -> ready() == 200);
   }
 
   @AfterAll
@@ -78,7 +78,7 @@ final class EncryptedIT {
     installation.database().enableTls(authority.sign("other-host", "dns:db.example.com"));
     endConnections();
     try {
-      await().until("the control database is away", () -> ready() == 503);
+      Eventually.holds("the control database is away", () -> ready() == 503);
       assertThat(over("/health/ready").body()).contains("control_database");
     } finally {
       installation
@@ -86,7 +86,7 @@ final class EncryptedIT {
           .enableTls(authority.sign("right-again", "dns:localhost", "ip:127.0.0.1"));
     }
 
-    await().until("the control database is back", () -> ready() == 200);
+    Eventually.holds("the control database is back", () -> ready() == 200);
   }
 
   @Test
@@ -135,7 +135,7 @@ final class EncryptedIT {
 
     installation.lay(next);
 
-    await().until("the next certificate", () -> shown().contains("CN=second"));
+    Eventually.holds("the next certificate", () -> shown().contains("CN=second"));
     assertThat(over("/login.xhtml").statusCode()).isEqualTo(200);
     assertThat(installation.program().liberty().pid()).isEqualTo(pid);
   }
@@ -144,10 +144,6 @@ final class EncryptedIT {
     SqlClient.on(installation.database(), "postgres")
         .execute(
             "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
-  }
-
-  private Await await() {
-    return new Await(installation.time());
   }
 
   /** The status by which it says so; 0 while it shows a certificate that does not count. */

@@ -9,7 +9,6 @@ import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import jakarta.transaction.UserTransaction;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
@@ -99,14 +99,14 @@ class ContainerIT {
         RandomEdits.class,
         Sql.class,
         TokenFactory.class,
-        Patience.class,
+        Eventually.class,
         Visitor.class,
         Visitor.First.class);
   }
 
   @BeforeEach
   void theControlDatabaseIsReady() {
-    patience().await("the control database", control::migrated);
+    Eventually.holds("the control database", control::migrated);
   }
 
   @Test
@@ -121,16 +121,16 @@ class ContainerIT {
   void aTimerReloadsTheInventory() {
     sql().execute("insert into region values ('timed', 'Timed', 1, 2, 'timed')");
 
-    patience().await("the region in memory", () -> codes().contains("timed"));
+    Eventually.holds("the region in memory", () -> codes().contains("timed"));
   }
 
   @Test
   void aTimerKeepsTheLease() {
     String expires = "select extract(epoch from expires_at)::text from lease";
-    patience().await("the lease", () -> !sql().texts(expires).isEmpty());
+    Eventually.holds("the lease", () -> !sql().texts(expires).isEmpty());
     List<String> before = sql().texts(expires);
 
-    patience().await("a longer lease", () -> !sql().texts(expires).equals(before));
+    Eventually.holds("a longer lease", () -> !sql().texts(expires).equals(before));
 
     assertThat(sql().texts("select token::text from lease")).containsExactly("1");
   }
@@ -201,8 +201,8 @@ class ContainerIT {
     assertThat(done).as("edits that were done, of seed " + seed).isGreaterThan(EDITS / 4);
     editor.edit(clear, WRITE, EDITOR);
     assertThat(StandaloneHistory.verifyInventory(unshared).told()).isEqualTo("{}");
-    patience()
-        .await("nothing to watch", () -> monitors.all().isEmpty() && live.clusters().isEmpty());
+    Eventually.holds(
+        "nothing to watch", () -> monitors.all().isEmpty() && live.clusters().isEmpty());
   }
 
   @Test
@@ -293,7 +293,7 @@ class ContainerIT {
   void bearerTokensFollowKeyRotation() throws Exception {
     Visitor client = new Visitor(port);
     TokenFactory tokens = signIn();
-    patience().await("a shared key", () -> signingKeys.signer().signsFrom().isAfter(Instant.EPOCH));
+    Eventually.holds("a shared key", () -> signingKeys.signer().signsFrom().isAfter(Instant.EPOCH));
     TokenSigningKey old = signingKeys.signer();
     String oldToken = tokens.signedWith(old);
     assertThat(client.me(oldToken).statusCode()).isEqualTo(200);
@@ -304,15 +304,15 @@ class ContainerIT {
             signingKeys.accepted().stream()
                 .filter(key -> key.signsFrom().isAfter(old.signsFrom()))
                 .findAny();
-    patience().await("the next key", () -> next.get().isPresent());
+    Eventually.holds("the next key", () -> next.get().isPresent());
     keyPreloader.preload();
     // More requests than Liberty has threads, so none would be left to serve a missing key.
     assertThat(client.burst(tokens.signedWith(next.get().orElseThrow()), 100)).containsOnly(200);
     assertThat(client.me(tokens.signedWith(old)).statusCode()).isEqualTo(200);
 
     sql().execute("update signing_key set signs_from = signs_from - interval '1 hour'");
-    patience()
-        .await("the old key to retire", () -> signingKeys.accepted(old.id().toString()).isEmpty());
+    Eventually.holds(
+        "the old key to retire", () -> signingKeys.accepted(old.id().toString()).isEmpty());
     assertThat(client.me(oldToken).statusCode()).isEqualTo(401);
   }
 
@@ -371,9 +371,5 @@ class ContainerIT {
 
   private Sql sql() {
     return new Sql(database);
-  }
-
-  private Patience patience() {
-    return new Patience(time, Duration.ofSeconds(30));
   }
 }

@@ -15,10 +15,9 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
-import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -128,8 +127,7 @@ final class LdapIT {
     }
 
     assertThat(answerTo("guessed", RIGHT)).contains(WAIT);
-    new Await(new SystemTime())
-        .until("the event", () -> events().contains("Wrong name or password from 127.0.0.1"));
+    Eventually.holds("the event", () -> events().contains("Wrong name or password from 127.0.0.1"));
   }
 
   @Test
@@ -344,15 +342,14 @@ final class LdapIT {
 
   /** Administrators see it in the history. */
   private void refused(String name, String why) {
-    new Await(new SystemTime())
-        .until(
-            "the event",
-            () ->
-                Stream.of(events().split("\"position\"", -1))
-                    .anyMatch(event ->
-                        event.contains("access.provider.refused")
-                            && event.contains(name + "~directory")
-                            && event.contains(why)));
+    Eventually.holds(
+        "the event",
+        () ->
+            Stream.of(events().split("\"position\"", -1))
+                .anyMatch(event ->
+                    event.contains("access.provider.refused")
+                        && event.contains(name + "~directory")
+                        && event.contains(why)));
   }
 
   private String events() {

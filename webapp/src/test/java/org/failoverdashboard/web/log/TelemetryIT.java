@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.web.Programs;
-import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,13 +59,12 @@ final class TelemetryIT {
     try (DashboardServer dashboardServer =
         DashboardServer.start(Programs.fresh(directory, environment), time)) {
       dashboardServer.awaitReady();
-      new Await(time)
-          .until(
-              "a message and its exception",
-              () ->
-                  taken
-                      .getOrDefault("/v1/logs", "")
-                      .matches("(?s).*FAILOVER_ALERTS_CA_FILE is ignored.*NoSuchFileException.*"));
+      Eventually.holds(
+          "a message and its exception",
+          () ->
+              taken
+                  .getOrDefault("/v1/logs", "")
+                  .matches("(?s).*FAILOVER_ALERTS_CA_FILE is ignored.*NoSuchFileException.*"));
       assertThat(
               DashboardClient.of(dashboardServer).get("/api/v1/errors").findValuesAsText("cause"))
           .contains("java.nio.file.NoSuchFileException");

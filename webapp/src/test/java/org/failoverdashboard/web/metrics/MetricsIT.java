@@ -181,6 +181,7 @@ final class MetricsIT {
   }
 
   @Test
+  @Tag("long")
   void prometheusFindsTheExportersOfAllServers() throws Exception {
     DashboardServer dashboardServer = system.program().program();
     Path configuration = system.directory("metrics").resolve("prometheus.yml");

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.failoverdashboard.web.fleet.Await;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.system.AdminRestClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.failoverdashboard.web.system.WebhookInbox;
@@ -202,13 +202,12 @@ final class AlertsPageIT {
   }
 
   private void awaitThatItGoes(DashboardBrowser dashboardBrowser, String how) {
-    new Await(system.time())
-        .until(
-            how,
-            () -> {
-              dashboardBrowser.page().reload();
-              return dashboardBrowser.find("td[data-label='Status']").textContent().equals(how);
-            });
+    Eventually.holds(
+        how,
+        () -> {
+          dashboardBrowser.page().reload();
+          return dashboardBrowser.find("td[data-label='Status']").textContent().equals(how);
+        });
   }
 
   @ParameterizedTest

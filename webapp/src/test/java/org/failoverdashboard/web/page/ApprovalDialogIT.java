@@ -33,7 +33,7 @@ final class ApprovalDialogIT extends BrowserTestBase {
 
   @Override
   void tidyUp() {
-    system.program().importInventory(it -> with(it, PolicyForm.fastest(16L << 20, 0L, 0L)));
+    system.program().importInventory(it -> with(it, Programs.testPolicy()));
     system.program().awaitHealthy();
   }
 
@@ -110,7 +110,7 @@ final class ApprovalDialogIT extends BrowserTestBase {
   }
 
   private static PolicyForm fourEyes() {
-    return PolicyForm.fastest(16L << 20, 0L, 0L)
+    return Programs.testPolicy()
         .with(PolicyField.AUTOMATIC_FAILOVER, false)
         .with(PolicyField.APPROVAL_REQUIRED, true)
         .with(PolicyField.APPROVAL_MINUTES, 5);

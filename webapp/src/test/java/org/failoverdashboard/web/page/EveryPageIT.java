@@ -62,7 +62,16 @@ final class EveryPageIT {
   private final RunningSystem system = RunningSystem.get();
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"LIGHT", "DARK"})
+  @Tag("long")
+  void isAccessibleOnADesktop(BrowserProfile browserProfile) {
+    isAccessibleFitsAndRunsWithoutErrors(browserProfile);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"LIGHT", "DARK"})
   void isAccessibleFitsAndRunsWithoutErrors(BrowserProfile browserProfile) {
     system.program().awaitHealthy();
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
@@ -96,6 +105,7 @@ final class EveryPageIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1_366, 1_920})
+  @Tag("long")
   void fitsDesktopScreens(int width) {
     for (BrowserProfile browserProfile :
         new BrowserProfile[] {BrowserProfile.LIGHT, BrowserProfile.DARK}) {

@@ -77,6 +77,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
 
   /** The incident lasts over 10 s, so durations must not be shown in milliseconds. */
   @Test
+  @Tag("long")
   void recoveredPrimaryIsReportedAsFalseAlarm() {
     LabNode silent = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/").awaitLive();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the operation dialogs of the cluster page. */
-@Tag("long")
+@Tag("slow")
 final class OperationDialogsIT extends BrowserFaultTestBase {
   /** Maximum number of Tab presses to reach a control. */
   private static final int TABS = 60;
@@ -43,6 +43,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   @Test
+  @Tag("long")
   void switchoverRunsOnceWhenResubmittedAfterLostResponse() {
     LabNode old = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
@@ -198,6 +199,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   @Test
+  @Tag("long")
   void previewRefreshesWhileDialogIsOpen() {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =

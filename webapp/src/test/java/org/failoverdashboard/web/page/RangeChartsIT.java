@@ -96,6 +96,7 @@ final class RangeChartsIT extends BrowserTestBase {
   }
 
   @Test
+  @Tag("long")
   void chartsShowWhenStandbyStartedLagging() throws SQLException {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =

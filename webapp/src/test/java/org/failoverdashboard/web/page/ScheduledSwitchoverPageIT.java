@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.DashboardClient;
@@ -51,7 +53,7 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
     dialog.locator("[type=submit]").click();
     assertThat(dialog).containsText("Choose a time in the future.");
     dashboardBrowser.inspectEverywhere("switchover-set-dialog");
-    dialog.locator("[name=at]").fill("2027-01-02T03:04");
+    dialog.locator("[name=at]").fill(LocalDate.now(ZoneOffset.UTC).plusDays(3) + "T03:04");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).isHidden();
 
@@ -90,7 +92,11 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
             "its end",
             () ->
                 Optional.of(client.get(operation))
-                    .filter(now -> now.path("state").asText().equals("COMPLETED")));
+                    .filter(now ->
+                        now.path("state")
+                            .asText()
+                            .matches("COMPLETED|REFUSED|FAILED|ABANDONED|EXPIRED")));
+    assertThat(done.path("state").asText()).as(done.toString()).isEqualTo("COMPLETED");
 
     assertThat(done.path("new_primary").asText()).isNotEqualTo(before.name());
     assertThat(client.send("POST", path + "/call-off", "{\"reason\": \"late\"}").status())

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -33,7 +33,6 @@ final class RegionMovesIT {
   private static final List<String> MOVABLE = List.of("ledger", "search", "shop", "stock");
 
   private final Time time = new SystemTime();
-  private final Await await = new Await(time);
   private final Regions regions = Regions.get();
 
   @BeforeEach
@@ -53,7 +52,7 @@ final class RegionMovesIT {
                             cluster, Duration.ofMillis(20), Duration.ofSeconds(2), time)));
     try {
       // On a busy machine a server may answer late, and be blamed for it.
-      await.until(
+      Eventually.holds(
           "all others to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
       assertThat(blocked(preview()).get("alone")).contains("no standby to fail over to");
 
@@ -67,7 +66,7 @@ final class RegionMovesIT {
         assertThat(states(emptied)).containsEntry(name, "MOVED");
         assertThat(clusters(emptied, "primary").get(name)).isNotEqualTo(name + "-" + Regions.HOME);
         // The old primary stands there without writers until it is made a standby.
-        await.until(
+        Eventually.holds(
             name + " to have one primary, elsewhere",
             () -> !Regions.region(cluster(name)).equals(Regions.HOME));
       });
@@ -101,11 +100,11 @@ final class RegionMovesIT {
   @Test
   @Order(Integer.MAX_VALUE)
   void aLostRegionHasOneReport() {
-    await.until("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
+    Eventually.holds("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
     clusters().forEach(cluster -> atHome(cluster).server().killHost());
     JsonNode report;
     try {
-      await.until(
+      Eventually.holds(
           "a report of all",
           Regions.LIMIT,
           () -> states(loss()).size() == clusters().size() && !isOpen(loss()));
@@ -139,7 +138,7 @@ final class RegionMovesIT {
   /** The rules replace it while the move is held, or has gone on. */
   @Test
   void aPrimaryThatIsLostBeforeItsTurnHasMovedAllTheSame() {
-    await.until("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
+    Eventually.holds("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
     String id = order("evacuate", "new racks").body().path("move").path("id").asText();
     assertThat(tell(id, "hold").status()).isEqualTo(200);
     assertThat(states(regions.move(id))).containsEntry("stock", "WAITING");
@@ -157,7 +156,7 @@ final class RegionMovesIT {
 
   @Test
   void whoeverIsPausedStaysAndSaysWhyUntilItIsResumed() {
-    await.until("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
+    Eventually.holds("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
     JsonNode ended;
     assertThat(tellSearch("pause").status()).isEqualTo(200);
     try {
@@ -185,15 +184,15 @@ final class RegionMovesIT {
     LabCluster stock = cluster("stock");
     LabNode primary = stock.node("stock-" + Regions.HOME);
     LabNode target = stock.node("stock-" + Regions.FAR);
-    await.until("it to do well", () -> !blocked(preview()).containsKey("stock"));
+    Eventually.holds("it to do well", () -> !blocked(preview()).containsKey("stock"));
     try (LabWriter writer =
         LabWriter.start(stock, Duration.ofMillis(20), Duration.ofSeconds(2), time)) {
-      await.until("some commits", () -> writer.acknowledged().size() > 50);
+      Eventually.holds("some commits", () -> writer.acknowledged().size() > 50);
       primary.replicationProxy().fault(LinkFault.lagging(Duration.ofSeconds(4)));
       Answer ordered = order("evacuate", "new racks");
       String id = ordered.body().path("move").path("id").asText();
       // The others go first, each when the last one's old primary was copied.
-      await.until(
+      Eventually.holds(
           "its writers to be taken away",
           Regions.LIMIT,
           () -> isQuiesced(regions.move(id), "stock"));
@@ -235,7 +234,7 @@ final class RegionMovesIT {
   private JsonNode ended(Answer ordered) {
     assertThat(ordered.status()).as(ordered.body().toString()).isLessThan(300);
     String id = ordered.body().path("move").path("id").asText();
-    await.until("the end of move " + id, Regions.LIMIT, () -> !isOpen(regions.move(id)));
+    Eventually.holds("the end of move " + id, Regions.LIMIT, () -> !isOpen(regions.move(id)));
     return regions.move(id);
   }
 

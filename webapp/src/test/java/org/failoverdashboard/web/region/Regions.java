@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
@@ -15,7 +16,6 @@ import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.web.Programs;
-import org.failoverdashboard.web.fleet.Await;
 
 /**
  * The program with five clusters whose primaries all stand in {@link #HOME}: {@code ledger},
@@ -33,12 +33,10 @@ public final class Regions {
 
   private final Path directory;
   private final LabDashboard program;
-  private final Await await;
 
   private Regions(Path directory, LabDashboard program, Time time) {
     this.directory = directory;
     this.program = program;
-    this.await = new Await(time);
   }
 
   /** Holds the one there is; initialised when the first test asks. */
@@ -93,18 +91,18 @@ public final class Regions {
   public void allAtHome() {
     for (LabCluster cluster : program.lab().clusters()) {
       cluster.nodes().forEach(node -> node.replicationProxy().heal());
-      await.until("a primary of " + cluster.name(), () -> cluster.primary().isPresent());
+      Eventually.holds("a primary of " + cluster.name(), () -> cluster.primary().isPresent());
       cluster.nodes().stream()
           .filter(node -> !node.server().isRunning())
           .forEach(node -> cluster.rejoin(node.name(), cluster.primary().orElseThrow().name()));
     }
     String next = "{\"reason\": \"the next test\"}";
-    await.until(
+    Eventually.holds(
         "nobody to leave any more",
         LIMIT,
         () -> !order("return", next).body().path("detail").asText().contains("are leaving"));
     for (LabCluster cluster : program.lab().clusters()) {
-      await.until(cluster.name() + " at home", LIMIT, () -> region(cluster).equals(HOME));
+      Eventually.holds(cluster.name() + " at home", LIMIT, () -> region(cluster).equals(HOME));
     }
     program.awaitHealthy();
   }

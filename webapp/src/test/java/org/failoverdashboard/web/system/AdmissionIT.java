@@ -106,7 +106,13 @@ final class AdmissionIT extends UnchangedInventory {
 
     assertThat(rights.path("items").findValuesAsText("right"))
         .contains("watch", "promote", "set-primary-conninfo", "keep-slots");
-    assertThat(rights.path("items").findValuesAsText("given")).containsOnly("true");
+    assertThat(
+            rights
+                .path("items")
+                .valueStream()
+                .filter(item -> !item.path("given").asBoolean())
+                .map(item -> item.path("right").asText()))
+        .containsExactlyInAnyOrder("end-sessions-of-superusers", "read-histories");
     assertThat(adminRestClient.get("/clusters/orders/nodes/nobody/rights").status()).isEqualTo(404);
   }
 }

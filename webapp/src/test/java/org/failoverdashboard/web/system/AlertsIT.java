@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,6 @@ final class AlertsIT {
   private static final int LOCK_SCREEN = 160;
 
   private final RunningSystem system = RunningSystem.get();
-  private final Await await = new Await(system.time());
   private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
 
   @BeforeEach
@@ -100,7 +99,7 @@ final class AlertsIT {
       try (NotificationReceivers notificationReceivers =
           hearers("orders", "primary-lost\", \"failover")) {
         system.orders().primary().orElseThrow().server().killHost();
-        await.until("a message", () -> !notificationReceivers.toWebhook().isEmpty());
+        Eventually.holds("a message", () -> !notificationReceivers.toWebhook().isEmpty());
         took.add(Duration.between(confirmed(), notificationReceivers.toWebhook().getFirst().at()));
       }
     }
@@ -129,7 +128,7 @@ final class AlertsIT {
   }
 
   private void awaitMessages(NotificationReceivers notificationReceivers, int each) {
-    await.until(
+    Eventually.holds(
         each + " messages everywhere",
         LIMIT,
         () -> notificationReceivers.heard().values().stream().allMatch(all -> all.size() >= each));

@@ -15,9 +15,11 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The main job, from outside: a primary's host dies, and a standby takes over. */
+@Tag("fault")
 final class FailoverIT {
   private final RunningSystem system = RunningSystem.get();
 

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ final class FirstHourIT {
 
   @Test
   void tenCommandsLeadToAClusterThatIsFailedOver() throws Exception {
-    assumeTrue(DebianHosts.arePossible(), "only root may make hosts with networks of their own");
+    assertTrue(DebianHosts.arePossible(), "only root may make hosts with networks of their own");
     try (DebianHosts hosts = DebianHosts.start(directory, Programs.REPOSITORY)) {
       hosts.awaitReady();
       follow(hosts);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** A real HAProxy asks the program which node takes writes. */
 @Tag("slow")
+@Tag("fault")
 final class HaproxyIT {
   private final RunningSystem system = RunningSystem.get();
   private final LabCluster orders = system.orders();

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.Eventually;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -111,11 +112,7 @@ final class HaproxyRestartIT {
   }
 
   private void awaitOnly(String server) throws InterruptedException {
-    long begun = time.nanoTime();
-    while (!reached().equals(Set.of(server))) {
-      assertThat(time.nanoTime() - begun).as("in time").isLessThan(TIMEOUT.toNanos());
-      time.sleep(Duration.ofMillis(100));
-    }
+    Eventually.holds("a route to " + server, TIMEOUT, () -> reached().equals(Set.of(server)));
   }
 
   private void start(Path configuration) throws IOException {
@@ -132,11 +129,7 @@ final class HaproxyRestartIT {
       before.waitFor();
     }
     start(configuration);
-    long begun = time.nanoTime();
-    while (reached().isEmpty()) {
-      assertThat(time.nanoTime() - begun).as("in time").isLessThan(TIMEOUT.toNanos());
-      time.sleep(Duration.ofMillis(20));
-    }
+    Eventually.holds("a route", TIMEOUT, () -> !reached().isEmpty());
   }
 
   private ProcessBuilder shell(String command) {

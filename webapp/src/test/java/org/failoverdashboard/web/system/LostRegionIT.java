@@ -13,26 +13,26 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.web.Programs;
-import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region falls silent with the primaries of twelve clusters, and comes back. */
 @Tag("long")
+@Tag("fault")
 final class LostRegionIT {
   private static final String LOST = "eu-central-1";
   private static final int CLUSTERS = 12;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final SystemTime time = new SystemTime();
-  private final Await await = new Await(time);
 
   /** An Alertmanager is told of each, and groups by itself. */
   @Test
@@ -70,7 +70,7 @@ final class LostRegionIT {
   }
 
   private void awaitMessages(NotificationReceivers notificationReceivers, int each) {
-    await.until(
+    Eventually.holds(
         each + " messages everywhere",
         LIMIT,
         () -> notificationReceivers.heard().values().stream().allMatch(all -> all.size() >= each));

@@ -52,6 +52,7 @@ final class PatroniOrdersIT {
   @AfterEach
   void forget() throws IOException, InterruptedException {
     adminRestClient.delete("/clusters/far", "*");
+    adminRestClient.delete("/regions/me-south-1", "*");
     patroni.stop(0);
   }
 

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabCluster;
@@ -19,13 +20,12 @@ import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.web.Programs;
-import org.failoverdashboard.web.fleet.Await;
 
 /**
  * The built WAR in a real Liberty, with a real control database and Redis, watching two real
  * clusters: {@code orders}, synchronous over three regions, and {@code catalog}, asynchronous over
- * two. It is started once for all tests of a JVM, and ends with it. A test leaves every cluster
- * healthy.
+ * two. It is started once for all tests of a JVM, and ends with it. {@link RunningSystemReset}
+ * checks and restores it after each class.
  */
 public final class RunningSystem {
   private static final String FAR =
@@ -43,7 +43,10 @@ public final class RunningSystem {
 
   private static final String INCIDENTS = "/api/v1/incidents?limit=10";
 
+  private static volatile boolean started;
+
   private final LabDashboard program;
+  private final String initialInventory;
   private final Path directory;
   private final WebhookInbox inbox;
   private final int agentPort;
@@ -56,6 +59,28 @@ public final class RunningSystem {
     this.inbox = inbox;
     this.agentPort = agentPort;
     this.time = time;
+    this.initialInventory = inventory();
+  }
+
+  /** Empty until a test has used the system. */
+  static Optional<RunningSystem> ifStarted() {
+    return started ? Optional.of(get()) : Optional.empty();
+  }
+
+  String initialInventory() {
+    return initialInventory;
+  }
+
+  /** Exports the inventory without the nodes' roles, which every failover changes. */
+  String inventory() {
+    try {
+      return new AdminRestClient(program.program())
+          .get("/inventory")
+          .text()
+          .replaceAll("(?m)^ +role: .*\n", "");
+    } catch (IOException | InterruptedException failure) {
+      throw new IllegalStateException("Cannot export the inventory", failure);
+    }
   }
 
   /** Holds the one there is; initialised when the first test asks. */
@@ -186,19 +211,15 @@ public final class RunningSystem {
   }
 
   /** Waits until there is what the question asks for, at most a minute. */
-  public <T, X extends Exception> T await(String what, Await.Question<T, X> question) throws X {
-    return new Await(time).answer(what, Await.LIMIT, question);
-  }
-
-  /** Whether it is so by now. */
-  @FunctionalInterface
-  public interface Condition<X extends Exception> {
-    boolean holds() throws X;
+  public <T, X extends Exception> T await(String what, Eventually.Query<Optional<T>, X> question)
+      throws X {
+    return Eventually.value(what, Eventually.TIMEOUT, question);
   }
 
   /** Waits until it holds, at most a minute. */
-  public <X extends Exception> void until(String what, Condition<X> condition) throws X {
-    this.<Boolean, X>await(what, () -> condition.holds() ? Optional.of(true) : Optional.empty());
+  public <X extends Exception> void until(String what, Eventually.Query<Boolean, X> condition)
+      throws X {
+    Eventually.holds(what, condition);
   }
 
   private static RunningSystem start() {
@@ -228,6 +249,7 @@ public final class RunningSystem {
                 "catalog", directory.resolve("catalog"), "eu-west-1", "us-west-2"));
     LabDashboard program = LabDashboard.start(options, specs, Programs::withoutCoolDown, time);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(program, directory)));
+    started = true;
     return new RunningSystem(program, directory, inbox, agentPort, time);
   }
 

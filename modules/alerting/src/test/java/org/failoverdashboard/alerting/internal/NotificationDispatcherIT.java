@@ -685,6 +685,6 @@ class NotificationDispatcherIT {
   }
 
   private void await(BooleanSupplier condition) {
-    Eventually.holds("what the test asks for", Duration.ofMinutes(1), condition);
+    Eventually.holds("what the test asks for", Duration.ofMinutes(1), condition::getAsBoolean);
   }
 }

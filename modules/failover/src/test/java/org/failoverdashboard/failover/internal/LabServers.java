@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -10,6 +8,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -20,8 +19,6 @@ public final class LabServers {
   /** The driver asks for a WAL sender only of servers that it knows to have them. */
   public static final String AS_RECEIVER =
       "assumeMinServerVersion=13&replication=database&preferQueryMode=simple";
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private LabServers() {}
 
@@ -36,12 +33,9 @@ public final class LabServers {
 
   /** Asks until that is the answer. */
   public static void awaitAnswer(LabNode node, String question, String answer) throws SQLException {
-    long limit = System.nanoTime() + TIMEOUT.toNanos();
-    for (String said = ask(node, question); !answer.equals(said); said = ask(node, question)) {
-      assertThat(System.nanoTime() - limit)
-          .as("%s on %s: %s", question, node.name(), said)
-          .isNegative();
-    }
+    Eventually.holds(
+        "%s on %s to return %s".formatted(question, node.name(), answer),
+        () -> answer.equals(ask(node, question)));
   }
 
   public static void awaitSetting(LabNode node, String name, String value) throws SQLException {

@@ -121,6 +121,7 @@ class RetentionIT extends StoredHistory {
   }
 
   @Test
+  @Tag("long")
   void manyEventsOfManyStreamsGoInTurns() throws SQLException {
     for (int i = 0; i < 120; i++) {
       numbered("node:" + i, 1, 800);

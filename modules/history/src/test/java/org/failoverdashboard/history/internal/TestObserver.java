@@ -96,7 +96,7 @@ final class TestObserver implements AutoCloseable {
   }
 
   static void await(BooleanSupplier condition) {
-    Eventually.holds("what the test asks for", TIMEOUT, condition);
+    Eventually.holds("what the test asks for", TIMEOUT, condition::getAsBoolean);
   }
 
   /** The program ends at once: what is not on disk is gone. */

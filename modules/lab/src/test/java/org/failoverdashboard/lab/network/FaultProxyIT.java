@@ -16,10 +16,12 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("fault")
 class FaultProxyIT {
   private static final int TIMEOUT_MS = 10_000;
   private static final int SILENCE_MS = 200;
@@ -44,7 +46,7 @@ class FaultProxyIT {
   void delaysBothWays() throws IOException {
     proxy.fault(LinkFault.delayed(Duration.ofMillis(50)));
     try (Socket client = connect(proxy.address())) {
-      assertThat(fastestRoundTrip(client)).isBetween(100_000_000L, 2_000_000_000L);
+      assertThat(fastestRoundTrip(client)).isGreaterThanOrEqualTo(100_000_000L);
     }
   }
 

@@ -2,7 +2,7 @@ package org.failoverdashboard.launcher.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -243,7 +243,7 @@ class BackupCommandIT {
   /** It gives each transaction another session, and what is set for a session to somebody else. */
   @Test
   void backupThroughPoolerIsConsistentAndLeavesNoSessionState() throws Exception {
-    assumeTrue(Pooler.installed(), "Debian's package pgbouncer");
+    assertTrue(Pooler.installed(), "Debian's package pgbouncer");
     try (Pooler pooler = new Pooler(directory, server)) {
       DataSource pooled = pooler.source();
       try (Connection connection = pooled.getConnection();

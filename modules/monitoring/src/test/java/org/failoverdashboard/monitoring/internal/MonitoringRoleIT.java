@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 final class MonitoringRoleIT {
-  private static final Path SCRIPT = Path.of("../regions/src/main/sql/roles.sql");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
@@ -56,15 +56,12 @@ final class MonitoringRoleIT {
     primary = cluster.nodes().get(0);
     standby = cluster.nodes().get(1);
     SqlClient.on(primary).execute("create role stranger login password 's'");
-    SqlClient.on(primary).execute(Files.readString(SCRIPT));
+
     SqlClient.on(primary).execute("create role watcher login password 'w'");
     SqlClient.on(primary).execute("grant failover_watch to watcher");
     SqlClient.on(primary).execute("create role actor login password 'a'");
     SqlClient.on(primary).execute("grant failover_act to actor");
-    long limit = time.nanoTime() + TIMEOUT.toNanos();
-    while (!mayAct(standby)) {
-      assertThat(time.nanoTime() - limit).isNegative();
-    }
+    Eventually.holds("the grant to replicate", () -> mayAct(standby));
   }
 
   @AfterEach
@@ -202,10 +199,7 @@ final class MonitoringRoleIT {
       SqlClient.on(standby).execute("alter system set " + each);
     }
     SqlClient.on(standby).execute("select pg_reload_conf()");
-    long limit = time.nanoTime() + TIMEOUT.toNanos();
-    while (!isolationOf(standby).equals("serializable")) {
-      assertThat(time.nanoTime() - limit).isNegative();
-    }
+    Eventually.holds("the reload", () -> isolationOf(standby).equals("serializable"));
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
 
     try (Connection connection =

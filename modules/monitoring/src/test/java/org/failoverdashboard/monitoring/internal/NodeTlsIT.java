@@ -1,17 +1,20 @@
 package org.failoverdashboard.monitoring.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.network.ServerTls.Mode;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
@@ -67,6 +70,21 @@ class NodeTlsIT {
   void everyConnectionIsEncrypted() {
     for (LabNode node : watched.lab.nodes()) {
       watched.await(_ -> sessions(node, "ssl") > 0 && sessions(node, "not ssl") == 0);
+    }
+  }
+
+  /** The driver closes the connection before it reports a timeout. */
+  @Test
+  void closingDoesNotWaitForAFrozenServer() throws SQLException {
+    Connection connection =
+        new NodeConnector(watched.inventory)
+            .openWithLongTimeout(watched.inventory.cluster().nodes().getFirst());
+    connection.setNetworkTimeout(Runnable::run, 600_000);
+    watched.primary().server().pause();
+    try {
+      assertTimeoutPreemptively(Eventually.TIMEOUT, () -> connection.abort(Runnable::run));
+    } finally {
+      watched.primary().server().resume();
     }
   }
 

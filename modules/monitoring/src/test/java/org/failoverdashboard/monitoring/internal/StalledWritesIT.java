@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the detection of stalled writes on a real primary that still responds. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("fault")
 class StalledWritesIT {
   private static final Duration EVERY = Duration.ofMillis(500);
   private static final Duration LIMIT = Duration.ofSeconds(1);

@@ -21,6 +21,8 @@ class TimelineHistoryFilesIT {
   void historyIsUnknownWithoutFile(@TempDir Path directory)
       throws IOException, NodeException, InterruptedException {
     try (MonitoredLab watched = new MonitoredLab(directory, false)) {
+      watched.lab.grantHistoryFiles();
+      watched.restartMonitoring();
       LabNode promoted = watched.standby();
       Node node = watched.inventory.cluster().nodes().get(1);
       watched.execute(promoted, "select pg_promote()");

@@ -1,6 +1,6 @@
 package org.failoverdashboard.monitoring.internal;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ class UnresponsiveOlderPrimaryIT extends UnresponsivePrimaryIT {
 
   @Override
   LabSpec servers(LabSpec spec) {
-    assumeTrue(Files.exists(SERVER), "apt-get install postgresql-15");
+    assertTrue(Files.exists(SERVER), "apt-get install postgresql-15");
     return spec.installedIn(SERVER);
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @InFaultLab(synchronous = false)
 @Tag("slow")
+@Tag("fault")
 class AsynchronousIT {
   @Test
   void scenario1_aKilledPrimaryIsReplacedOnlyWherePolicyAllowsSomeLoss(FaultLab lab) {
@@ -35,6 +36,7 @@ class AsynchronousIT {
 
   /** Its archive died with the primary, and the command that asks it does not return. */
   @Test
+  @Tag("long")
   void scenario1_whoeverWaitsForAnArchiveIsPassedOver(FaultLab lab) throws IOException {
     LabNode old = lab.primary();
     LabNode preferred = lab.standbys().getFirst();
@@ -59,6 +61,7 @@ class AsynchronousIT {
   }
 
   @Test
+  @Tag("long")
   void scenario2_aFrozenPrimaryIsNotReplacedWithoutTheOwnersLeave(FaultLab lab) {
     LabNode primary = lab.primary();
 
@@ -97,6 +100,7 @@ class AsynchronousIT {
   }
 
   @Test
+  @Tag("long")
   void scenario5_aPrimaryCutOffWithItsLocalClientsIsLeftToAnOperator(FaultLab lab) {
     LabNode primary = lab.primary();
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 /** Switches a cluster behind two real PgBouncers and a real name server. */
 @Timeout(240)
 @Tag("slow")
+@Tag("fault")
 class ClientRoutingIT extends DedicatedLab {
   private static final String PRIMARY = "orders.db.test";
   private static final String REPLICAS = "orders-ro.db.test";

@@ -1,7 +1,7 @@
 package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends the requests to a real Kubernetes API server, with the CRD and the chart's Role. */
 @Tag("long")
 @Timeout(600)
+@Tag("fault")
 final class CloudNativePgApiServerIT {
   private static final Path DEPLOYMENT = Path.of("../../deployment").toAbsolutePath();
 
@@ -30,7 +31,7 @@ final class CloudNativePgApiServerIT {
 
   @Test
   void acceptsTheRequestsAndReportsErrors() throws IOException, InterruptedException {
-    assumeTrue(
+    assertTrue(
         run("type -P etcd kube-apiserver kubectl helm | wc -l").equals("4"),
         "Kubernetes is not installed (docs/development/testing.md)");
     String port = port();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Forwards each kind of switchover to a simulated operator that runs real PostgreSQL servers. */
 @Tag("slow")
 @Timeout(480)
+@Tag("fault")
 final class CloudNativePgIT {
   private static final Actor ANN = Actor.person("ann");
   private static final Duration LIMIT = Duration.ofMinutes(2);

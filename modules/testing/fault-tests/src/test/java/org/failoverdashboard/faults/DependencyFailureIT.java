@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Scenarios 12, 13 and 19: failures of the control database, Redis and instance clocks. */
 @InFaultLab
 @Tag("slow")
+@Tag("fault")
 class DependencyFailureIT {
   /** What is wrong with the control database. */
   enum Trouble {
@@ -87,6 +88,7 @@ class DependencyFailureIT {
   /** The leader was about to record that it promotes the target of a switchover. */
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "SILENT"})
+  @Tag("long")
   void scenario12_aPrimaryWithoutWritersDoesNotWaitForTheControlDatabase(
       Trouble trouble, FaultLab lab) {
     FailoverAssertions before = FailoverAssertions.from(lab);
@@ -180,6 +182,7 @@ class DependencyFailureIT {
 
   @ParameterizedTest
   @ValueSource(longs = {1, -1})
+  @Tag("long")
   void scenario19_aWallClockThatJumpsByAnHourDecidesNothing(long hours, FaultLab lab) {
     LabNode old = lab.primary();
     long term = lab.term();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a drill switches over and back automatically. */
 @Tag("long")
 @Timeout(240)
+@Tag("fault")
 class DrillIT {
   @TempDir Path directory;
 

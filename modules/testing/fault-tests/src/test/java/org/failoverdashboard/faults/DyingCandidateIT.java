@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(240)
 @Tag("slow")
+@Tag("fault")
 class DyingCandidateIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
@@ -30,6 +31,7 @@ class DyingCandidateIT extends DedicatedLab {
   }
 
   @Test
+  @Tag("long")
   void scenario20_aCandidateThatDiesBeforeItIsPromotedIsFollowedByTheNextInTheSameTerm() {
     LabNode old = lab.primary();
     long term = lab.term();
@@ -73,6 +75,7 @@ class DyingCandidateIT extends DedicatedLab {
 
   /** Scenarios 10 and 20 at once: whoever leads next finds a promotion, and nobody promoted. */
   @Test
+  @Tag("long")
   void scenario20_aPromotedServerThatDiesWithItsLeaderIsFollowedByTheNextInTheSameTerm() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     LabNode chosen;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  */
 @Timeout(240)
 @Tag("slow")
+@Tag("fault")
 class DyingLeaderIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
@@ -28,6 +29,7 @@ class DyingLeaderIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE", "PUBLISH"})
+  @Tag("long")
   void scenario10_aLeaderKilledBeforeItRecordsAStepIsFollowedByAnother(Moment moment) {
     killed(moment, LeaderHandoverFixture::dieBeforeTheRecord);
   }
@@ -83,6 +85,7 @@ class DyingLeaderIT extends DedicatedLab {
 
   /** What was written there until then would be lost with a promotion that nobody has begun. */
   @Test
+  @Tag("long")
   void scenario10_aPrimaryThatIsBackBeforeTheOnlyObserverKeepsItsRole() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(240)
 @Tag("slow")
+@Tag("fault")
 class DyingSwitchoverIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
@@ -39,6 +40,7 @@ class DyingSwitchoverIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
+  @Tag("long")
   void scenario10_killedWhenItMeantToPromoteItIsFinished(Moment moment) {
     leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertOnce);
   }

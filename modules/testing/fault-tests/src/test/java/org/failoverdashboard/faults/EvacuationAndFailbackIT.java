@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests region evacuation and failback on real servers. */
 @Timeout(600)
 @Tag("slow")
+@Tag("fault")
 class EvacuationAndFailbackIT {
   private static final Actor ANN = Actor.person("ann");
 
@@ -59,6 +60,7 @@ class EvacuationAndFailbackIT {
   }
 
   @Test
+  @Tag("long")
   void aDrillGoesThereAndBackByItself() throws SQLException {
     Policy drills = Policies.quick().with(PolicyField.DRILLS_ALLOWED, true);
     try (FaultLab lab =
@@ -87,6 +89,7 @@ class EvacuationAndFailbackIT {
 
   /** Nobody else could take over: the cluster stays, says why, and moves when it is tried again. */
   @Test
+  @Tag("long")
   void whoseTargetDoesNotAnswerIsLeftBehindUntilItIsTriedAgain() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan().observers("one").asynchronous().nodes("eu", "us").start(directory)) {

@@ -21,6 +21,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -44,9 +45,7 @@ final class FaultLab implements AutoCloseable {
   static final String CLUSTER = "orders";
 
   /** For what has to happen; generous, since nothing here is about speed. */
-  static final Duration LIMIT = Duration.ofSeconds(60);
-
-  private static final Duration POLL = Duration.ofMillis(10);
+  static final Duration LIMIT = Eventually.TIMEOUT;
 
   final Time time = new SystemTime();
   final Path directory;
@@ -356,13 +355,7 @@ final class FaultLab implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier condition) {
-    long limit = time.nanoTime() + LIMIT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (time.nanoTime() - limit > 0) {
-        throw new AssertionError("Not in time: " + what + "\n" + state());
-      }
-      pauseShortly(POLL);
-    }
+    Eventually.holds(() -> what + "\n" + state(), LIMIT, condition::getAsBoolean);
   }
 
   void pauseShortly(Duration duration) {

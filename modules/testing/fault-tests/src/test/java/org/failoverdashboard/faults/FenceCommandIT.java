@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the fence command and the hooks on an asynchronous cluster with two instances. */
 @Timeout(240)
 @Tag("slow")
+@Tag("fault")
 class FenceCommandIT extends DedicatedLab {
 
   /** Logs the call, then runs the script that the test has stored for this hook, if any. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scenario 21: an old primary returns as a primary. */
 @Timeout(240)
+@Tag("fault")
 class FormerPrimaryReturnIT {
   /** Whether the program has every place for receivers of WAL there. */
   private static final String ALL_TAKEN =
@@ -71,7 +72,7 @@ class FormerPrimaryReturnIT {
 
   /** Until the old primary is back, nobody else may hold what that standby has. */
   @Test
-  @Tag("slow")
+  @Tag("long")
   void aStandbyThatWentOnWithTheOldPrimaryIsMadeAnewOnceThatOneIsBack() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan().asynchronous().observers("one").rejoins().start(directory)) {

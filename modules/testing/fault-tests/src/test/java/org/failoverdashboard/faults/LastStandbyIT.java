@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 @InFaultLab
 @Tag("slow")
+@Tag("fault")
 class LastStandbyIT {
   @Test
   void scenario8_aStaleStandbyThatIsTheOnlyOneLeftIsRefusedWithTheBytesAtRisk(FaultLab lab) {
@@ -42,6 +43,7 @@ class LastStandbyIT {
 
   @Test
   void scenario9_standbysOnDifferentTimelinesStopAFailoverAndTheForkIsShown(FaultLab lab) {
+    lab.cluster.grantHistoryFiles();
     LabNode primary = lab.primary();
     LabNode forked = lab.standbys().getFirst();
     lab.clusterPaused(true);

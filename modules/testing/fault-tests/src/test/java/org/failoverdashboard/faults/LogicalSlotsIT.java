@@ -38,6 +38,7 @@ import org.tukaani.xz.XZInputStream;
 
 /** Switches over under load, with pg_recvlogical consumers and only the privileges of roles.sql. */
 @Timeout(300)
+@Tag("fault")
 class LogicalSlotsIT {
   private static final Actor ADMIN = Actor.person("admin");
   private static final String CDC =
@@ -166,7 +167,7 @@ class LogicalSlotsIT {
   }
 
   private static FaultLab.Plan plan(String... slots) throws IOException {
-    String roles = Files.readString(Path.of("../../regions/src/main/sql/roles.sql"));
+
     return FaultLab.plan()
         .observers("one")
         .parameters(Map.of("wal_level", "logical"))
@@ -174,8 +175,7 @@ class LogicalSlotsIT {
             Policies.with(Policies.quick(), "drills_allowed", true, "preserve_logical_slots", true))
         .setUp(cluster -> {
           LabNode primary = cluster.nodes().getFirst();
-          SqlClient.on(primary)
-              .execute(roles, "grant failover_act to failover", "alter role failover nosuperuser");
+
           SqlClient.on(primary.server(), "app").execute(slots);
         });
   }

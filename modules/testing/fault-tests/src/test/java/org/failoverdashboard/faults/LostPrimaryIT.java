@@ -6,10 +6,12 @@ import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios 1 to 3: a primary that is gone, one that only seems so, and one that comes back. */
 @InFaultLab
+@Tag("fault")
 class LostPrimaryIT {
   @Test
   void scenario1_killedProcessesAreReplacedAndNothingAcknowledgedIsLost(FaultLab lab) {
@@ -83,6 +85,7 @@ class LostPrimaryIT {
   }
 
   @Test
+  @Tag("long")
   void scenario3_aPrimaryThatResetsOnlyObserversStaysAsWell(FaultLab lab) {
     LabNode primary = lab.primary();
 

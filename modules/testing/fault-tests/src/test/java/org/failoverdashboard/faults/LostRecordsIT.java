@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(240)
 @Tag("slow")
+@Tag("fault")
 class LostRecordsIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
@@ -28,6 +29,7 @@ class LostRecordsIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH", "COMPLETE"})
+  @Tag("long")
   void aFailoverWhoseRecordsAreLostInTheMiddleIsFinished(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", moment)) {
@@ -41,6 +43,7 @@ class LostRecordsIT extends DedicatedLab {
   /** One that stayed recorded as running would keep the next one from being claimed. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
+  @Tag("long")
   void aFailoverThatHasEndedAndOfWhichTheLastRecordsAreLostEndsAgain(Moment lost) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     before.primary().server().killHost();
@@ -71,6 +74,7 @@ class LostRecordsIT extends DedicatedLab {
   /** Whoever leads then finds a primary that no record names. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE"})
+  @Tag("long")
   void whereTheLeaderIsLostAfterThePromotionNobodyElseIsPromoted(Moment lost) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.COMPLETE)) {

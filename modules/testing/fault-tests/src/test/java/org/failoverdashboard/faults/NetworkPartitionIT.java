@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Scenarios 4 to 7: networks that are cut in one place and not in another, or one way only. */
 @InFaultLab
 @Tag("slow")
+@Tag("fault")
 class NetworkPartitionIT {
   @Test
   void scenario4_whatOnlyTheLeaderHasLostIsNoReasonToAct(FaultLab lab) {
@@ -32,6 +33,7 @@ class NetworkPartitionIT {
   }
 
   @Test
+  @Tag("long")
   void scenario4_aLeaderThatHasLostEveryNodeActsOnNone(FaultLab lab) {
     InProcessInstance alone = lab.leader();
 

@@ -2,7 +2,7 @@ package org.failoverdashboard.faults;
 
 import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests monitoring and operations on a cluster managed by a real Patroni. */
 @Tag("long")
 @Timeout(480)
+@Tag("fault")
 class PatroniIT {
   private static final String LAB = "lab";
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -64,7 +65,7 @@ class PatroniIT {
 
   @BeforeEach
   void patroniIsThere() {
-    assumeTrue(
+    assertTrue(
         PatroniHosts.installed(), "apt-get install patroni etcd-server python3-etcd postgresql");
   }
 
@@ -457,7 +458,7 @@ class PatroniIT {
   }
 
   private void await(String what, BooleanSupplier holds) {
-    Eventually.holds(what, LIMIT, holds);
+    Eventually.holds(what, LIMIT, holds::getAsBoolean);
   }
 
   /** A client that goes to whoever takes writes. */

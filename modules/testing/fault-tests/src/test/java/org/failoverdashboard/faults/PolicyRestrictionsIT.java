@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @InFaultLab
 @Tag("slow")
+@Tag("fault")
 class PolicyRestrictionsIT {
   @Test
   void scenario17_aPrimaryThatDiesAgainWithinTheCoolDownIsLeftToAnOperator(FaultLab lab) {
@@ -33,6 +34,7 @@ class PolicyRestrictionsIT {
   }
 
   @Test
+  @Tag("long")
   void scenario22_aPrimaryInMaintenanceIsNotReplaced(FaultLab lab) {
     LabNode primary = lab.primary();
     lab.declare(primary, "maintenance", true);
@@ -74,6 +76,7 @@ class PolicyRestrictionsIT {
   }
 
   @Test
+  @Tag("long")
   void scenario22_aStandbyMarkedNeverIsNotPromoted(FaultLab lab) {
     LabNode old = lab.primary();
     List<LabNode> standbys = lab.standbys();
@@ -87,6 +90,7 @@ class PolicyRestrictionsIT {
   }
 
   @Test
+  @Tag("long")
   void scenario22_whereEveryStandbyIsMarkedNeverNobodyIsPromotedAndItIsSaid(FaultLab lab) {
     for (LabNode standby : lab.standbys()) {
       lab.declare(standby, "promotion", "NEVER");

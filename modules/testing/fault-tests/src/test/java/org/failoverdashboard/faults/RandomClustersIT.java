@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Some of the clusters that {@code ./failover bench servers} makes (docs/development/testing.md).
  */
-@Tag("slow")
+@Tag("long")
+@Tag("fault")
 class RandomClustersIT {
   private static final int VERSION = 18;
   private static final int AT_ONCE = 2;

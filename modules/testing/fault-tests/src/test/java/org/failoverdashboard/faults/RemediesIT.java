@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that running the SQL suggested by a readiness finding resolves it. */
 @Tag("slow")
+@Tag("fault")
 class RemediesIT {
   private static final String CLUSTER = "orders";
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("fault")
 class RollingRestartIT extends DedicatedLab {
   private static final String CLUSTER = FaultLab.CLUSTER;
   private static final Actor USER = Actor.person("admin");
@@ -142,6 +143,7 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
+  @Tag("long")
   void rejectsBrokenConfigurationAndCommandWithoutEffect() throws Exception {
     Path file = lab.standbys().getLast().server().dataDirectory().resolve("postgresql.auto.conf");
     String valid = Files.readString(file);
@@ -154,6 +156,7 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
+  @Tag("long")
   void nextLeaderContinuesWithoutRepeatingTheCommand() throws Exception {
     lab.standbys()
         .forEach(node -> lab.execute(node, "alter system set max_files_per_process = 900"));

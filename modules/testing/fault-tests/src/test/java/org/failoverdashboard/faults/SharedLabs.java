@@ -8,16 +8,14 @@ import java.sql.SQLException;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Caches one lab of each kind for the test run and replaces labs that cannot be repaired. */
-final class SharedLabs
-    implements ParameterResolver, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+/** Shares one lab among the tests of a class, and replaces it if it cannot be repaired. */
+final class SharedLabs implements ParameterResolver, AfterEachCallback, AfterAllCallback {
   private static final Namespace LABS = Namespace.create(SharedLabs.class);
 
   /** A lab and the directory that is its own. */
@@ -67,26 +65,11 @@ final class SharedLabs
     }
   }
 
-  /**
-   * Pauses the cluster while other classes run. The proxies run in this JVM, so a stall partitions
-   * the primary, and the next test would start after a failover.
-   */
   @Override
-  public void afterAll(ExtensionContext context) {
-    Kept kept = store(context).get(synchronous(context), Kept.class);
+  public void afterAll(ExtensionContext context) throws IOException {
+    Kept kept = store(context).remove(synchronous(context), Kept.class);
     if (kept != null) {
-      kept.lab().clusterPaused(true);
-    }
-  }
-
-  @Override
-  public void beforeAll(ExtensionContext context) {
-    Kept kept = store(context).get(synchronous(context), Kept.class);
-    if (kept != null) {
-      kept.lab().awaitWrite();
-      kept.lab().awaitHealthy();
-      kept.lab().clusterPaused(false);
-      kept.lab().seats().forEach(InProcessInstance::forget);
+      kept.close();
     }
   }
 

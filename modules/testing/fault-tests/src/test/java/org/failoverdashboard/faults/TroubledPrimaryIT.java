@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Scenarios 14 and 15: a primary that lives and cannot be used, or cannot write. */
 @InFaultLab
 @Tag("slow")
+@Tag("fault")
 class TroubledPrimaryIT {
   private static final String END_OBSERVERS =
       "select pg_terminate_backend(pid) from pg_stat_activity"
@@ -145,6 +146,7 @@ class TroubledPrimaryIT {
   }
 
   @Test
+  @Tag("long")
   void scenario15_aWedgedDiskIsAStateOfItsOwnAndOnlyToldWhereThePolicySaysSo(FaultLab lab) {
     LabNode primary = lab.primary();
     lab.policy(Policies.with(Policies.quick(), "on_writes_stalled", "alert"));

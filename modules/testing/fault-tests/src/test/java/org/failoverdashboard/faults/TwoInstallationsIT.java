@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the ownership and term markers that installations store on the servers. */
 @Timeout(360)
 @Tag("slow")
+@Tag("fault")
 class TwoInstallationsIT {
   private static final ClusterId ORDERS = new ClusterId(NodeFixtures.id(CLUSTER));
 
@@ -84,6 +85,7 @@ class TwoInstallationsIT {
 
   /** Neither acts by itself, as every cluster begins that is added. */
   @Test
+  @Tag("long")
   void aSwitchoverIsLeftToWhomItWasOrderedOf() throws SQLException {
     Policy onOrder = Policies.with(Policies.quick(), "automatic_failover", false);
     try (FaultLab lab = FaultLab.plan().observers("one").policy(onOrder).start(directory);
@@ -126,6 +128,7 @@ class TwoInstallationsIT {
    * led there while everything is paused, as after a restore.
    */
   @Test
+  @Tag("long")
   void theServersKnowWhoWasPublishedInATermThatIsLost() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan()

@@ -71,11 +71,8 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1"), new SystemTime());
     primary = lab.nodes().get(0);
     standby = lab.nodes().get(1);
-    execute(
-        primary,
-        Files.readString(Path.of("../regions/src/main/sql/roles.sql")),
-        "create role actor login password 'a'",
-        "grant failover_act to actor");
+    execute(primary, "create role actor login password 'a'", "grant failover_act to actor");
+
     awaitAnswer(standby, "select count(*) from pg_roles where rolname = 'actor'", "1");
     connections = new LabServers.Connections("actor", "a");
     watch =
@@ -83,7 +80,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             connections,
             this,
             seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
-            new DeploymentFacts(true, true, null),
+            () -> new DeploymentFacts(true, true, null),
             cluster -> OwnershipRecord.of(INSTALLATION),
             ManagerClient.NONE,
             (cluster, acts) -> true,

@@ -5,7 +5,6 @@ import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +19,7 @@ import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -52,7 +52,6 @@ final class OwnershipMarkerWriterIT {
     standby = cluster.nodes().get(1);
     execute(
         primary,
-        Files.readString(Path.of("../regions/src/main/sql/roles.sql")),
         "create role actor login password 'a'",
         "grant failover_act to actor",
         "create role other login password 'a'",
@@ -123,10 +122,7 @@ final class OwnershipMarkerWriterIT {
   }
 
   private static void await(Condition condition) throws Exception {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.holds() && System.nanoTime() - end < 0) {
-      Thread.sleep(20);
-    }
+    Eventually.holds("the ownership marker", TIMEOUT, condition::holds);
   }
 
   private static List<String> managers() throws SQLException {

@@ -27,6 +27,7 @@ import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -66,11 +67,12 @@ final class ReadinessQueriesIT {
         LabCluster.start(
             LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1").with(SETTINGS),
             new SystemTime());
+    // These tests compare what a superuser and restricted roles can inspect.
+    cluster.grantSuperuser();
     primary = cluster.nodes().get(0);
     standby = cluster.nodes().get(1);
     execute(
         primary,
-        Files.readString(Path.of("../regions/src/main/sql/roles.sql")),
         "create role stranger login password 's'",
         "create role watcher login password 'w'",
         "grant failover_watch to watcher",
@@ -220,14 +222,9 @@ final class ReadinessQueriesIT {
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
       UnloggedTableFinder tables =
           new UnloggedTableFinder(connections, Thread::new, new SystemTime());
-      List<Fact> found = tables.of(node(primary));
-      long limit = System.nanoTime() + TIMEOUT.toNanos();
-      while (found.isEmpty() && System.nanoTime() - limit < 0) {
-        Thread.sleep(20);
-        found = tables.of(node(primary));
-      }
-
-      assertThat(found).containsExactly(new Fact(Kind.UNLOGGED, "shop", "1", ""));
+      Eventually.holds("the unlogged table", () -> !tables.of(node(primary)).isEmpty());
+      assertThat(tables.of(node(primary)))
+          .containsExactly(new Fact(Kind.UNLOGGED, "shop", "1", ""));
     }
   }
 

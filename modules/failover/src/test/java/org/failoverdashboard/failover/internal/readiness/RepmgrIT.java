@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +21,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -41,7 +42,7 @@ class RepmgrIT {
   /** Its manual gives it a database of its name, and lets people take another. */
   @Test
   void detectsRepmgrWithAnyDatabaseName() throws Exception {
-    assumeTrue(
+    assertTrue(
         Files.exists(SERVER.resolve("lib/repmgr.so")), "apt-get install postgresql-15-repmgr");
     PostgresSettings settings =
         PostgresSettings.of("one", directory.resolve("one"), PortAllocator.shared().next(), "s3c")
@@ -72,10 +73,7 @@ class RepmgrIT {
       ChildProcess repmgrd =
           run("repmgrd", "-f", file.toString(), "--daemonize=false", "--no-pid-file");
       try {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (managers(server).isEmpty() && System.nanoTime() - end < 0) {
-          Thread.sleep(50);
-        }
+        Eventually.holds(repmgrd::logTail, TIMEOUT, () -> !managers(server).isEmpty());
         assertThat(managers(server)).as(repmgrd.logTail()).containsExactly("repmgrd");
       } finally {
         repmgrd.killTree();

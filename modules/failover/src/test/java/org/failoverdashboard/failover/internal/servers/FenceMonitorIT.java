@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +177,7 @@ final class FenceMonitorIT extends OldPrimary {
   /** Before PostgreSQL 16 it may have been autovacuum, for which nobody is to be ended. */
   @Test
   void reportsPossibleAutovacuumCommitAsUncertain() throws Exception {
-    assumeTrue(Files.exists(BEFORE_16), "apt-get install postgresql-15");
+    assertTrue(Files.exists(BEFORE_16), "apt-get install postgresql-15");
     replaceBy(BEFORE_16);
     servers.fencePermanently(node(old));
     List<WriteCheck.@Nullable Result> shown = new ArrayList<>();

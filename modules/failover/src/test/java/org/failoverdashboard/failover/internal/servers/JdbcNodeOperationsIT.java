@@ -386,9 +386,11 @@ final class JdbcNodeOperationsIT {
     execute(chosen, "alter system set max_standby_streaming_delay = -1");
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "max_standby_streaming_delay", "-1");
-    execute(old, "create table seen as select 1 as i");
-    awaitAnswer(chosen, "select count(*) from pg_class where relname = 'seen'", "1");
-    try (Connection report = chosen.server().connect("postgres")) {
+    execute(old, "create table seen as select 1 as i", "grant select on seen to writer");
+    awaitAnswer(
+        chosen, "select count(*) from pg_class where relname = 'seen' and relacl is not null", "1");
+    try (Connection report =
+        chosen.server().connect("postgres", "writer", cluster.writer().password())) {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");
       execute(old, "drop table seen");
@@ -406,10 +408,12 @@ final class JdbcNodeOperationsIT {
   void repointTerminatesConflictingSessionsWhenCommitsWait() throws Exception {
     execute(other, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
     awaitSetting(other, "max_standby_streaming_delay", "-1");
-    execute(old, "create table seen as select 1 as i");
-    awaitAnswer(other, "select count(*) from pg_class where relname = 'seen'", "1");
+    execute(old, "create table seen as select 1 as i", "grant select on seen to writer");
+    awaitAnswer(
+        other, "select count(*) from pg_class where relname = 'seen' and relacl is not null", "1");
     String upstream = servers.upstream(node(other)).connection();
-    try (Connection report = other.server().connect("postgres");
+    try (Connection report =
+            other.server().connect("postgres", "writer", cluster.writer().password());
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");

@@ -126,6 +126,10 @@ final class JdbcReplicationSlotsIT {
   /** The first commit waits for a standby, which waits for its slot. */
   @Test
   void createsSlotWhileNewPrimaryAwaitsStandby() throws Exception {
+    // The other standby cannot follow if it has received more WAL than the promoted one.
+    execute(old, "select pg_create_physical_replication_slot('" + slot(chosen) + "')");
+    String written = ask(old, "select pg_current_wal_flush_lsn()");
+    awaitAnswer(chosen, "select pg_last_wal_receive_lsn() >= '" + written + "'", "t");
     execute(chosen, "alter system set synchronous_standby_names = '*'");
     execute(chosen, "select pg_reload_conf()");
     JdbcNodeOperations servers =

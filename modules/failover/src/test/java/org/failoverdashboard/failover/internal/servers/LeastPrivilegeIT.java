@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 final class LeastPrivilegeIT {
-  private static final Path SCRIPT = Path.of("../regions/src/main/sql/roles.sql");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
@@ -63,7 +63,6 @@ final class LeastPrivilegeIT {
     other = cluster.nodes().get(2);
     execute(
         old,
-        Files.readString(SCRIPT),
         "create role watcher login password 'w'",
         "grant failover_watch to watcher",
         "create role actor login password 'a'",

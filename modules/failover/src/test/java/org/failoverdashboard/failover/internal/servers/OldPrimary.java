@@ -58,6 +58,8 @@ abstract class OldPrimary {
     cluster =
         LabCluster.start(
             spec.with(Map.of("max_prepared_transactions", "5", "wal_level", "logical")), time);
+    // Only a superuser can remove the role and database settings that bypass a fence.
+    cluster.grantSuperuser();
     old = cluster.nodes().getFirst();
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());

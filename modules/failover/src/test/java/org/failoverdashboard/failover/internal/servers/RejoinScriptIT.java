@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,21 +33,27 @@ class RejoinScriptIT {
 
   @ParameterizedTest
   @CsvSource({
-    "debian, rewind",
     "debian, rewind14",
     "debian, copy",
     "plain, rewind",
-    "plain, copy",
     "plain, namesake",
     "plain, removed"
   })
+  @Tag("long")
+  void formerPrimaryRejoinsInOtherLayouts(String layout, String method) throws Exception {
+    formerPrimaryRejoinsWithItsOwnSettings(layout, method);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"debian, rewind", "plain, copy"})
   void formerPrimaryRejoinsWithItsOwnSettings(String layout, String way) throws Exception {
     run(asPostgres("bash", directory + "/trial.sh", layout, way, port(), port()));
   }
 
   @Test
+  @Tag("long")
   void baseBackupReusesOriginalVolumes() throws Exception {
-    assumeTrue(
+    assertTrue(
         start(asPostgres("unshare", "--map-current-user", "--mount", "true")).waitFor() == 0,
         "needs user namespaces, for mounts of its own");
 

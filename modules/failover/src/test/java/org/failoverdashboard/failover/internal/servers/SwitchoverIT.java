@@ -163,9 +163,13 @@ class SwitchoverIT {
       execute(
           third, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
       awaitAnswer(third, "show max_standby_streaming_delay", "-1");
-      execute(first, "create table seen as select 1 as i");
-      awaitAnswer(third, "select count(*) from pg_class where relname = 'seen'", "1");
-      try (Connection report = third.server().connect("postgres")) {
+      execute(first, "create table seen as select 1 as i", "grant select on seen to writer");
+      awaitAnswer(
+          third,
+          "select count(*) from pg_class where relname = 'seen' and relacl is not null",
+          "1");
+      try (Connection report =
+          third.server().connect("postgres", "writer", lab.writer().password())) {
         report.setAutoCommit(false);
         report.createStatement().execute("select * from seen");
         execute(first, "drop table seen");
@@ -229,7 +233,7 @@ class SwitchoverIT {
   }
 
   private void await(java.util.function.BooleanSupplier condition) {
-    Eventually.holds("what the test asks for", Duration.ofSeconds(30), condition);
+    Eventually.holds("what the test asks for", Duration.ofSeconds(30), condition::getAsBoolean);
   }
 
   /**

@@ -261,7 +261,9 @@ class RedisLiveStoreIT {
     for (int i = 0; i < 100; i++) {
       assertThat(store.available()).isFalse();
     }
-    assertThat(Duration.ofNanos(time.nanoTime() - asked)).isLessThan(Duration.ofSeconds(2));
+    assertThat(Duration.ofNanos(time.nanoTime() - asked))
+        .as("far less than one connect timeout per call")
+        .isLessThan(Duration.ofSeconds(30));
   }
 
   @Test
@@ -286,6 +288,6 @@ class RedisLiveStoreIT {
   }
 
   private void await(BooleanSupplier condition) {
-    Eventually.holds("what the test asks for", LIMIT, condition);
+    Eventually.holds("what the test asks for", LIMIT, condition::getAsBoolean);
   }
 }

@@ -228,7 +228,7 @@ final class RedisProcesses implements AutoCloseable {
   }
 
   private void await(BooleanSupplier condition) {
-    Eventually.holds("the Redis processes come together", LIMIT, condition);
+    Eventually.holds("the Redis processes come together", LIMIT, condition::getAsBoolean);
   }
 
   @Override

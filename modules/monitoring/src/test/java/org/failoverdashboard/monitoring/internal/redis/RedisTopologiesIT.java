@@ -62,6 +62,7 @@ class RedisTopologiesIT {
 
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
+  @Tag("long")
   void clusterSharingWorksOverTls(Names names, String named) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     Optional<ServerCertificate> shown = Optional.of(authority.sign("redis", named));
@@ -114,6 +115,6 @@ class RedisTopologiesIT {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    Eventually.holds(what, LIMIT, condition);
+    Eventually.holds(what, LIMIT, condition::getAsBoolean);
   }
 }
