@@ -3,7 +3,7 @@
 # given primary. APPLICATION_NAME is its name in synchronous_standby_names and defaults to NODE.
 # Run it on the database host, as postgres or root; see docs/operations/rejoin.md. It uses pg_rewind if possible, and otherwise
 # takes a base backup next to the old data. With --require base-backup at the end it always takes one, and also accepts
-# an empty data directory. Put settings in /etc/failover-rejoin.conf, as NAME='value':
+# an empty, damaged or outdated data directory. Put settings in /etc/failover-rejoin.conf, as NAME='value':
 CLUSTER=                                # Debian: version/name, such as 15/main; required if there are several
 DATA=                                   # data directory, if it is not in the Debian or RHEL default location
 BIN=                                    # directory of the PostgreSQL binaries
@@ -11,6 +11,7 @@ REPLICATION='user=replicator'           # replication connection parameters; put
                                         # An application_name here overrides the argument
 REWIND='user=rewind dbname=postgres'    # pg_rewind connection parameters; empty: always take a base backup
 SLOT=                                   # replication slot; defaults to the server's primary_slot_name
+WAL_DIRECTORY=                          # target of the pg_wal link, for a rebuild of an empty data directory
 COPY_OPTIONS=                           # more options of pg_basebackup, such as --tablespace-mapping=OLD=NEW
 ARCHIVE_SECONDS=60                      # time limit for archiving the remaining WAL before the rejoin
 SAVE_DIRECTORY=                         # for the diverged WAL and the server log; defaults to ~postgres/rejoin-saved
@@ -25,11 +26,12 @@ say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 
 # Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
-rebuild=
-case ${*: -2} in
-  '--require save-diverged') set -- "${@:1:$#-2}" ;;
-  '--require base-backup') rebuild=yes && set -- "${@:1:$#-2}" ;;
-esac
+rebuild='' required=''
+if [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
+  required=${BASH_REMATCH[1]}
+  set -- "${@:1:$#-2}"
+fi
+[ "$required" != base-backup ] || rebuild=yes
 [ $# = 3 ] || [ $# = 4 ] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]"
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
@@ -42,7 +44,11 @@ data_files='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot
 made_here=.replaced-by-rejoin # marks each .old directory that this script may delete
 rewind_marker=0-interrupted-pg_rewind-of-
 no_end=7FFFFFFF/FFFFFFFF      # the end of a current timeline
-debian_log='' systemd_stop=''
+debian_log='' systemd_stop='' known_wal='' may_discard=$rebuild
+keep_all_wal="wal_keep_size = '1000TB'"
+# Without these, a primary that fails during the rejoin would block it, and every retry, for hours.
+timeouts='connect_timeout=10 keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000'
+declare -A disks=() # the WAL and tablespace directories, by their link in the data directory
 cd /   # postgres may not have access to the caller's directory
 
 as_postgres() {
@@ -71,8 +77,13 @@ use_systemd() {
 # requested rebuild fills it, because an unmounted volume looks the same.
 is_new_host() {
   [ -n "$rebuild" ] && [ -d "$DATA" ] && [ ! -e "$DATA/global/pg_control" ] &&
-    { [ -z "$(ls -A "$DATA" 2>&1)" ] || grep -qsx 'LABEL: rejoin.sh' "$DATA/backup_label"; }
+    { is_empty "$DATA" || grep -qsx 'LABEL: rejoin.sh' "$DATA/backup_label"; }
 }
+
+# A volume that is mounted at pg_wal cannot be removed, so an empty directory of that name does not count.
+is_empty() { [ -z "$(entries "$1" ! \( -name pg_wal -empty \) 2>&1)" ]; }
+entries() { find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name .rejoin-new "${@:2}"; }
+has_data() { [ -s "$DATA/PG_VERSION" ] || is_new_host || [[ -n $rebuild && (-d $DATA/pg_xact || -d $DATA/pg_multixact) ]]; }
 
 # Debian keeps the configuration outside the data directory. A new host has none inside with any layout, so its
 # directory is looked up among Debian's clusters.
@@ -81,7 +92,7 @@ is_debian_cluster() {
   command -v pg_lsclusters >/dev/null || return 1
   [ -z "$CLUSTER" ] || return 0
   [ ! -e "$DATA/postgresql.conf" ] || return 1
-  is_new_host || return 0
+  [[ -n $rebuild && -d $DATA ]] || return 0
   while read -r _ _ _ _ _ paths; do
     if [[ $paths == "$DATA "* || ${paths%% *} -ef $DATA ]]; then return 0; fi
   done < <(pg_lsclusters -h)
@@ -98,7 +109,7 @@ find_server() {
     config=${PG_CLUSTER_CONF_ROOT:-/etc/postgresql}/$version/$name/postgresql.conf
     DATA= # read it from the configuration instead
     DATA=$(configured data_directory)
-    [ -s "$DATA/PG_VERSION" ] || is_new_host || die "no data directory at '$DATA'. Check data_directory in $config."
+    has_data || die "no data directory at '$DATA'. Check data_directory in $config."
     [ -z "$named" ] || [ "$named" -ef "$DATA" ] || die "DATA in $settings is '$named', but $version/$name uses '$DATA'. Nothing was changed."
     debian_log=$(readlink -e "${config%/*}/log" || echo "/var/log/postgresql/postgresql-$version-$name.log")
     unit=postgresql@$version-$name
@@ -110,12 +121,12 @@ find_server() {
     return
   fi
   [ -n "$DATA" ] || DATA=$({ ls -d /var/lib/pgsql/data /var/lib/pgsql/*/data 2>/dev/null || true; } | tail -n 1)
-  [ -s "$DATA/PG_VERSION" ] || is_new_host || die "no data directory at '$DATA'. Set DATA in $settings."
+  has_data || die "no data directory at '$DATA'. Set DATA in $settings."
   owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
-  if is_new_host; then
+  if [ -n "$rebuild" ]; then
     version=$(primary_version)
   else
-    version=$(sed "s/^$rewind_marker//" "$DATA/PG_VERSION")
+    version=$(data_version)
   fi
   if [ -z "$BIN" ]; then
     for BIN in "/usr/pgsql-$version/bin" "/usr/lib/postgresql/$version/bin" ""; do [ ! -d "$BIN" ] || break; done
@@ -127,17 +138,34 @@ find_server() {
   done
 }
 
+data_version() { sed "s/^$rewind_marker//" "$DATA/PG_VERSION" 2>/dev/null || true; }
+
+# The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.
 stop_server() {
+  local retains=
+  if is_running && [ -s "$DATA/PG_VERSION" ] && as_postgres tee -a "$DATA/postgresql.auto.conf" <<<"$keep_all_wal" >/dev/null; then
+    retains=yes
+    as_postgres "$BIN/pg_ctl" -D "$DATA" -s reload || true
+  fi
   $systemd_stop || true # has no effect on a server that was started outside systemd
   if [ -n "$STOP" ]; then
     $STOP || true # it may be down
   elif is_running; then
-    as_postgres "$BIN/pg_ctl" -D "$DATA" -m fast -w stop || true
+    as_postgres "$BIN/pg_ctl" -D "$DATA" -m fast -t 600 -w stop || true
   fi
-  ! is_running || die "cannot stop the server in $DATA. Nothing was changed."
+  [ -z "$retains" ] || as_postgres sed -i --follow-symlinks "/^$keep_all_wal$/d" "$DATA/postgresql.auto.conf" || true
+  is_running || return 0
+  as_postgres "$BIN/pg_ctl" -D "$DATA" -s reload || true
+  die "cannot stop the server in $DATA. Nothing was changed."
 }
 
-is_running() { as_postgres "$BIN/pg_ctl" -D "$DATA" status >/dev/null; }
+is_running() {
+  if [ -e "$DATA/PG_VERSION" ]; then
+    as_postgres "$BIN/pg_ctl" -D "$DATA" status >/dev/null
+  else # pg_ctl would report a damaged directory as not running
+    [ "/proc/$(head -n 1 "$DATA/postmaster.pid" 2>/dev/null)/cwd" -ef "$DATA" ]
+  fi
+}
 
 # Without -l the server would keep this script's output open.
 start_server() {
@@ -154,13 +182,14 @@ configured() { as_postgres "$BIN/postgres" ${DATA:+-D "$DATA"} -c "config_file=$
 # Prints the primary's system identifier and timeline. dbname=replication makes psql use the same .pgpass entry as a
 # standby (manual, 34.16).
 identify() { as_upstream IDENTIFY_SYSTEM | cut -d ' ' -f 1,2; }
-as_upstream() { as_postgres psql -w -XAtq -F ' ' -d "$upstream dbname=replication replication=true" -c "$1"; }
+as_upstream() { as_postgres psql -w -XAtq -F ' ' -d "$timeouts $upstream dbname=replication replication=true" -c "$@"; }
+as_rewind() { [ -n "$REWIND" ] && as_postgres psql -w -XAtq -d "$timeouts $REWIND $address" -c "$@"; }
 cannot_connect() {
   die "cannot connect to $primary as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner. Nothing was changed."
 }
 primary_version() { as_upstream 'SHOW server_version_num' | sed 's/....$//' || cannot_connect; }
 
-read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA"); }
+read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA" 2>&1); }
 control() { sed -n "s/^$1: *//p" <<<"$controlled"; }
 
 # Prints the local timeline. Until its first checkpoint, a promoted server shows it only in the recovery end location.
@@ -271,6 +300,12 @@ finish_crash_recovery() {
   local output
   read_control
   [[ $(control 'Database cluster state') != 'shut down'* ]] || return 0
+  if is_standby && [ -e "$DATA/standby.signal" ]; then # single-user mode rejects a standby
+    start_server || true
+    stop_server
+    as_postgres touch "$kept"
+    return 0
+  fi
   output=$(single_user template1 0 </dev/null 2>&1) && return
   say "crash recovery failed: $(tail -n 3 <<<"$output")"
   return 1
@@ -279,10 +314,11 @@ finish_crash_recovery() {
 # A half-rewound data directory looks like a cleanly stopped primary. PG_VERSION therefore carries the marker: pg_rewind
 # never overwrites that file (filemap.c, decide_file_action), and PostgreSQL does not start with a wrong version.
 write_version() {
+  [ -e "$DATA/PG_VERSION" ] || as_postgres install -m 600 /dev/null "$DATA/PG_VERSION" || return
   as_postgres cp -p "$DATA/PG_VERSION"{,.new} && as_postgres tee "$DATA/PG_VERSION.new" <<<"$1" >/dev/null &&
     sync "$DATA/PG_VERSION.new" && as_postgres mv "$DATA/PG_VERSION"{.new,} && sync "$DATA"
 }
-is_half_rewound() { grep -q "^$rewind_marker" "$DATA/PG_VERSION"; }
+is_half_rewound() { grep -qs "^$rewind_marker" "$DATA/PG_VERSION"; }
 
 format_lsn() { printf '%X/%X' $(($1 >> 32)) $(($1 & 0xFFFFFFFF)); }
 
@@ -342,7 +378,7 @@ save_segment() {
 fetch_from_primary() { # SEGMENT BYTES FILE
   local file
   file=$(wal_name "$their_timelines" "$1")
-  if as_postgres psql -w -XAtq -d "$REWIND $address" -c "select encode(pg_read_binary_file('pg_wal/$file', 0, $2, true), 'base64')" |
+  if as_rewind "select encode(pg_read_binary_file('pg_wal/$file', 0, $2, true), 'base64')" |
     base64 -d | as_postgres tee "$3" >/dev/null; then
     [ ! -s "$3" ] || return 0
   elif [ -n "$room$(missing_space)" ]; then # no base backup is possible, so the next run must compare again
@@ -626,18 +662,35 @@ send_report() {
   as_postgres env LC_ALL=C sed 's/^/rejoin-report: /' "$saved_link/report.jsonl"
 }
 
+# Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the
+# privilege to run CHECKPOINT, this waits for the next one, which can take minutes.
+await_checkpoint() {
+  local i reported
+  for ((i = 0; i < 300; i++)); do
+    reported=$(as_rewind 'select timeline_id from pg_control_checkpoint()') || return
+    [ "$reported" != "$timeline" ] || return 0
+    [ "$i" = 0 ] || { sleep 1 && continue; }
+    # The slot keeps this additional checkpoint from removing WAL that another node needs.
+    # shellcheck disable=SC2016 # the shell that psql starts expands it
+    SOURCE="$timeouts $REWIND $address" as_upstream "CREATE_REPLICATION_SLOT rejoin_$$ TEMPORARY PHYSICAL RESERVE_WAL" \
+      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null || true
+  done
+  return 1
+}
+
+# pg_rewind changes nothing on such a standby, but rejects it after a crash or without wal_log_hints.
+is_only_behind() {
+  is_standby && [ ! -e "$DATA/backup_label" ] && [ "$(own_timeline)" -le "$timeline" ] &&
+    { [ -z "$fork" ] || { [ "$(lsn "$(control 'Minimum recovery ending location')")" -le "$fork" ] && ends_before_fork; }; }
+}
+ends_before_fork() { [ "$(lsn "$(control 'Latest checkpoint location')")" -lt "$fork" ]; }
+
 rewind() {
   [ -n "$REWIND" ] || return
-  local source="$REWIND $address" options=() i seen output failed=0 lent=
-  # Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the
-  # privilege to run CHECKPOINT, wait for the next one, which can take minutes.
-  as_postgres psql -w -XAtq -d "$source" -c checkpoint || true
-  for ((i = 0; ; i++)); do
-    seen=$(as_postgres psql -w -XAtq -d "$source" -c 'select timeline_id from pg_control_checkpoint()') || return
-    [ "$seen" != "$timeline" ] || break
-    [ $i -lt 300 ] || return
-    sleep 1
-  done
+  local source="$timeouts $REWIND $address" options=() output failed=0 lent=
+  read_control
+  ! is_only_behind || return 0
+  await_checkpoint || return
   finish_crash_recovery || return
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
   if [ "$version" -ge 15 ]; then
@@ -681,58 +734,118 @@ finds_wal() {
     needed=$file
   done
   [ "${needed:0:8}" = "${file:0:8}" ] || needed=$file # the timeline changed, or there is no local WAL
-  [ -z "$REWIND" ] || there=$(as_postgres psql -w -XAtq -d "$REWIND $address" \
-    -c "select (pg_stat_file('pg_wal/$needed', true)).size is not null") ||
+  [ -z "$REWIND" ] || there=$(as_rewind "select (pg_stat_file('pg_wal/$needed', true)).size is not null") ||
     say "warning: cannot check that the primary still has $needed. Rebuild the standby if it does not stream."
   [ "$there" != f ]
 }
 
 # Finds the WAL and tablespace directories that COPY_OPTIONS does not map. They may be on separate disks.
 find_disks() {
-  mapfile -t disks < <(
-    [[ $COPY_OPTIONS == *--waldir* ]] || echo "$DATA/pg_wal"
-    [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping) ]] || as_postgres find "$DATA/pg_tblspc" -type l
-  )
+  local link
+  disks=()
+  for link in "$DATA/pg_wal" "$DATA"/pg_tblspc/*; do
+    if [ -L "$link" ]; then
+      add_disk "${link#"$DATA"/}" "$(readlink "$link")"
+    elif mountpoint -q "$link"; then
+      add_disk "${link#"$DATA"/}" "$link"
+    fi
+  done
 }
+
+add_disk() { # LINK TARGET
+  case $1 in
+    pg_wal) [[ $COPY_OPTIONS == *--waldir* ]] || disks[$1]=$2 ;;
+    *) [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping) ]] || disks[$1]=$2 ;;
+  esac
+}
+
+place_of() { (cd "$DATA" && readlink -m "${disks[$1]}"); }
+places() {
+  local link
+  for link in "${!disks[@]}"; do place_of "$link"; done
+  echo "$DATA"
+}
+
+# Prints the primary's WAL directory if this host has the same one. Only a superuser can read that link.
+wal_directory_of_primary() {
+  local directory
+  directory=$(as_rewind "begin; create temp table link (target text); copy link from program 'readlink pg_wal'" \
+    -c 'table link' -c rollback 2>/dev/null) || true
+  [[ $directory != /* || ! -d $directory ]] || echo "$directory"
+}
+
+# Adds the directories whose links were lost. Nothing shows that their files are this server's, so they must be empty.
+find_unlinked_disks() {
+  local link target occupied=''
+  while IFS='|' read -r link target; do
+    if [ -z "$target" ] || is_there "$DATA/$link"; then continue; fi
+    add_disk "$link" "$target"
+    [ -n "${disks[$link]-}" ] || continue
+    as_postgres mkdir -p -m 700 "$target" || die "$owner cannot create $target. Create it, and rebuild again."
+    is_empty "$target" || occupied+=" $target"
+  done < <(
+    is_there "$DATA/pg_wal" || echo "pg_wal|${WAL_DIRECTORY:-${known_wal:-$(wal_directory_of_primary)}}"
+    as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" || true
+  )
+  [ -z "$occupied" ] || die "the copy needs these directories, which are not empty:$occupied. Empty them, and rebuild again. Nothing was changed."
+  [[ -n ${disks[pg_wal]-} || -e $DATA/pg_wal || $COPY_OPTIONS == *--waldir* ]] ||
+    say "the WAL will be in $DATA. If it belongs on another disk, set WAL_DIRECTORY in $settings."
+}
+
+is_tablespace() { [ "$1" != "$DATA" ] && { [ -z "${disks[pg_wal]-}" ] || [ "$1" != "$(place_of pg_wal)" ]; }; }
+
+# Prints why a directory cannot be renamed to .old, or nothing if it can.
+why_fixed() {
+  if mountpoint -q "$1"; then
+    echo "$1 is a mount point"
+  elif [ "${disks[pg_wal]-}" = "$1/pg_wal" ]; then
+    echo "$1/pg_wal is a mount point"
+  elif ! as_postgres test -w "$(dirname "$1")"; then
+    echo "$owner cannot write to $(dirname "$1")"
+  elif is_tablespace "$1" && [ -n "$(entries "$1" ! -name "PG_$(data_version)_*")" ]; then
+    echo "$1 contains files other than this server's tablespace"
+  fi
+}
+
+# Prints where the copy of a directory is made: next to it if possible, and otherwise inside it.
+staging() { if is_empty "$1" || [ -n "$(why_fixed "$1")" ]; then echo "$1/.rejoin-new"; else echo "$1.rejoin-new"; fi; }
 
 # Prints why a base backup cannot replace the old data on the same disks, or nothing if it can.
 missing_room() {
-  local part place
-  for part in "$DATA" ${disks[@]+"${disks[@]}"}; do
-    place=$(readlink -f "$part")
-    if mountpoint -q "$place"; then
-      echo "$place is a mount point, so a base backup cannot replace it"
-    elif ! as_postgres test -w "$(dirname "$place")"; then
-      echo "$owner cannot write a base backup to $(dirname "$place")"
-    elif [[ $place != "$DATA"/* ]] && is_there "$place.old" && ! is_there "$place.old/$made_here"; then
+  local place
+  while IFS= read -r place; do
+    if [ ! -d "$place" ]; then
+      echo "$place does not exist and must be mounted or created"
+    elif [ "$(staging "$place")" = "$place/.rejoin-new" ]; then
+      if [ -n "$may_discard" ] || is_empty "$place"; then continue; fi
+      echo "$(why_fixed "$place"), so the old data cannot be kept and only a requested rebuild replaces it"
+    elif is_there "$place.old" && ! is_there "$place.old/$made_here"; then
       echo "$place.old was not created by this script and must be moved to make room for the old data"
-    elif [[ $part == */pg_tblspc/* ]] && as_postgres ls "$place" | grep -v "^PG_${version}_" >/dev/null; then
-      echo "$place contains files other than this server's tablespace, so a base backup cannot replace it"
     else
       continue
     fi
     return
-  done
+  done < <(places)
 }
 
 # Prints which disk is too small for a base backup. A backup that runs out of space would be retried and would keep
 # filling shared disks. WAL is not counted, because it accumulates while archiving fails.
 kilobytes() { { as_postgres du -skc --exclude=pg_wal "$@" 2>/dev/null || true; } | tail -n 1 | cut -f 1; }
 missing_space() {
-  local part place disk free
+  local place target disk free
   local -A needed=() places=() # by disk: several parts may share one
-  for part in "$DATA" ${disks[@]+"${disks[@]}"}; do
-    [ "$part" != "$DATA/pg_wal" ] || continue
-    place=$(readlink -f "$part")
-    disk=$(stat -c %d "$(dirname "$place")")
-    places[$disk]=${places[$disk]:-$place}
+  while IFS= read -r place; do
+    [ "$place" = "$DATA" ] || is_tablespace "$place" || continue
+    target=$(staging "$place")
+    disk=$(stat -c %d "$(dirname "$target")")
+    places[$disk]=${places[$disk]:-$target}
     # Leftovers of an earlier run are deleted first.
-    needed[$disk]=$((${needed[$disk]:-0} + $(kilobytes "$place") - $(kilobytes "$place.rejoin-new" "$place.rejoin-gone")))
-  done
+    needed[$disk]=$((${needed[$disk]:-0} + $(kilobytes --exclude=.rejoin-new "$place") - $(kilobytes "$target" "$place.rejoin-gone")))
+  done < <(places)
   for disk in "${!needed[@]}"; do
     free=$(($(df -k --output=avail "$(dirname "${places[$disk]}")" | tail -n 1)))
     [ "${needed[$disk]}" -gt "$free" ] || continue
-    echo "a base backup next to ${places[$disk]} needs $((needed[$disk] >> 10)) MB, but only $((free >> 10)) MB are free"
+    echo "a base backup in ${places[$disk]} needs $((needed[$disk] >> 10)) MB, but only $((free >> 10)) MB are free"
     return
   done
 }
@@ -768,6 +881,20 @@ replace() {
   as_postgres rm -rf "$1.rejoin-gone"
 }
 
+# Replaces the contents of a directory that cannot be renamed. The marker keeps a mixture of old and new from starting.
+replace_contents() {
+  local filter=(! -name PG_VERSION)
+  [ "${disks[pg_wal]-}" != "$1/pg_wal" ] || filter+=(! -name pg_wal)
+  if is_tablespace "$1"; then
+    as_postgres rm -rf "$1/PG_$old_version"_*
+  else
+    entries "$1" "${filter[@]}" -print0 | as_postgres xargs -0r rm -rf
+  fi
+  entries "$1/.rejoin-new" "${filter[@]}" -print0 | as_postgres xargs -0r mv -t "$1"
+  as_postgres rm -rf "$1/.rejoin-new"
+  sync "$1"
+}
+
 base_backup() { # DIRECTORY [OPTION...]
   local options=("${@:2}")
   # A base backup must never count as a synchronous standby, so it uses an unlisted name. If "*" matches every name, it
@@ -778,39 +905,46 @@ base_backup() { # DIRECTORY [OPTION...]
     options+=(-S "$SLOT")
   fi
   # shellcheck disable=SC2086 # several options
-  as_postgres "$BIN/pg_basebackup" -d "$upstream application_name=rejoin.sh" -D "$1" -c fast -X stream \
+  as_postgres "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" -D "$1" -c fast -X stream \
     ${options[@]+"${options[@]}"} $COPY_OPTIONS
 }
 
 copy() {
-  local part place options=() spare=
-  if is_half_rewound; then
-    spare=yes
-    say "copying $1 to $DATA.rejoin-new; the half-rewound data will be deleted"
-  else
-    ! is_spare || spare=yes
-    say "copying $1 to $DATA.rejoin-new; the old data stays in $DATA.old"
-  fi
-  as_postgres rm -rf "$DATA.rejoin-new" "$DATA.rejoin-gone"
-  for part in ${disks[@]+"${disks[@]}"}; do
-    [ -L "$part" ] || continue
-    place=$(readlink -f "$part")
-    as_postgres rm -rf "$place.rejoin-new" "$place.rejoin-gone"
-    case $part in
-      */pg_wal) options+=("--waldir=$place.rejoin-new") ;;
-      *) options+=("--tablespace-mapping=$(readlink "$part")=$place.rejoin-new") ;;
+  local link place options=() spare='' old_version fate="stays in $DATA.old"
+  local -A staged=()
+  old_version=$(data_version)
+  while IFS= read -r place; do
+    staged[$place]=$(staging "$place")
+    as_postgres rm -rf "$place"{,/}.rejoin-new "$place.rejoin-gone"
+    # A part of the old data would be useless.
+    [ "${staged[$place]}" = "$place.rejoin-new" ] || { [ "$place" != "$DATA" ] && is_empty "$place"; } || spare=yes
+  done < <(places)
+  if is_half_rewound || { [ -z "$unusable" ] && is_spare; }; then spare=yes; fi
+  [ -z "$spare" ] || fate='is deleted afterwards'
+  say "copying $primary to ${staged[$DATA]}; any old data $fate"
+  for link in "${!disks[@]}"; do
+    place=$(place_of "$link")
+    case $link in
+      pg_wal) options+=("--waldir=${staged[$place]}") ;;
+      *) options+=("--tablespace-mapping=${disks[$link]}=${staged[$place]}") ;;
     esac
   done
-  base_backup "$DATA.rejoin-new" ${options[@]+"${options[@]}"}
-  for part in ${disks[@]+"${disks[@]}"}; do
-    place=$(readlink -f "$part")
-    as_postgres test -d "$place.rejoin-new" || continue # inside the data directory, or dropped on the primary
-    as_postgres ln -sfn "$(readlink "$part")" "$DATA.rejoin-new${part#"$DATA"}"
-    [ -n "$spare" ] || as_postgres ln -sfn "$place.old" "$part"
-    replace "$place"
+  base_backup "${staged[$DATA]}" ${options[@]+"${options[@]}"}
+  as_postgres touch "${staged[$DATA]}/standby.signal"
+  # A node that has lost its configuration gets the primary's.
+  is_there "$kept/postgresql.auto.conf" || as_postgres cp "${staged[$DATA]}/postgresql.auto.conf" "$kept"
+  [ -z "$spare" ] || write_version "$rewind_marker$version"
+  for link in "${!disks[@]}"; do
+    place=$(place_of "$link")
+    as_postgres test -d "${staged[$place]}" || continue # dropped on the primary
+    as_postgres ln -sfn "${disks[$link]}" "${staged[$DATA]}/$link"
+    [ -n "$spare" ] || as_postgres ln -sfn "$place.old" "$DATA/$link"
+    install_copy "$place" "${staged[$place]}"
   done
-  replace "$DATA"
+  install_copy "$DATA" "${staged[$DATA]}"
 }
+
+install_copy() { if [ "$2" = "$1.rejoin-new" ]; then replace "$1"; else replace_contents "$1"; fi; }
 
 # Prints the ALTER SYSTEM settings from before the fencing. The fence stores the old values in
 # synchronous_standby_names.
@@ -824,7 +958,7 @@ own_settings() {
     commit=$(sed -n 's/^, [^,]*, synchronous_commit was \([a-z_]*\).*/\1/p' <<<"$fence")
     [ -z "$commit" ] || drop+='|synchronous_commit'
   fi
-  sed -E "/^($drop) *=/d" "$file"
+  sed -E "/^($drop) *=/d; /^$keep_all_wal$/d" "$file"
   [ -z "$names" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
   case $commit in '' | unset) ;; *) setting synchronous_commit "$commit" ;; esac
 }
@@ -911,16 +1045,22 @@ lock_data() {
   as_postgres touch "$kept.lock"
   exec 9<"$kept.lock" # the server must not inherit this descriptor
   flock -n 9 || die "another rejoin.sh is running on $DATA. Nothing was changed."
+  # Remembered outside the data directory, for a rebuild after that is lost.
+  if [ -L "$DATA/pg_wal" ]; then
+    as_postgres ln -sfn "$(readlink -m "$DATA/pg_wal")" "$kept.wal"
+  elif [ -d "$DATA/pg_wal" ]; then
+    as_postgres rm -f "$kept.wal"
+  fi
+  known_wal=$(readlink "$kept.wal" || true)
 }
 
 # Saves this server's configuration files. An interrupted run may have left the primary's files in place, so the files
 # that it saved are reused unless the server has started since.
 keep_settings() {
   local file
-  lock_data
   if is_there "$kept" && { [ "$kept" -nt "$DATA/postmaster.opts" ] || is_half_rewound; }; then
     say "an earlier run was interrupted; using the configuration that it saved in $kept"
-    SLOT=${SLOT:-$(as_postgres sed -n "s/^primary_slot_name = '\(.*\)'$/\1/p" "$kept/postgresql.auto.conf")}
+    SLOT=${SLOT:-$(as_postgres sed -n "s/^primary_slot_name = '\(.*\)'$/\1/p" "$kept/postgresql.auto.conf" 2>/dev/null || true)}
     ! is_there "$kept/.slot" || SLOT=${named_slot:-$(as_postgres cat "$kept/.slot")}
     return
   fi
@@ -986,26 +1126,88 @@ forget_targets() {
 
 add_setting() { setting "$@" | as_postgres tee -a "$DATA/postgresql.auto.conf" >/dev/null; }
 
-# Copies the primary straight into the data directory, including any configuration files that are in the primary's.
-build_new_standby() {
-  local wanted
+# Prints why the data directory cannot be compared with the primary, or nothing if it can.
+why_unusable() {
+  local own
+  own=$(data_version)
+  if is_new_host; then
+    echo 'is empty'
+  elif [[ $own =~ ^[0-9]+$ && $own != "$version" ]]; then
+    # Only a standby is certain to hold no data of its own.
+    if [ "$own" -gt "$version" ] || [ ! -e "$DATA/standby.signal" ]; then foreign_data "belongs to PostgreSQL $own, but $primary runs $version"; fi
+    echo "belongs to PostgreSQL $own"
+  elif ! as_postgres "$BIN/pg_controldata" -V >/dev/null; then
+    die "cannot run the programs in $BIN. Set BIN in $settings. Nothing was changed."
+  elif [ "$own" != "$version" ] || ! read_control || [[ $controlled == *'CRC checksum does not match'* ]]; then
+    echo 'is damaged'
+  elif own=$(control 'Database system identifier') && [ "$own" != "$system" ]; then
+    # Objects that initdb creates have numbers below 16384 (transam.h, FirstNormalObjectId).
+    [ -z "$(find "$DATA"/{base,pg_tblspc} -printf '%f\n' | awk '$0 + 0 >= 16384')" ] ||
+      foreign_data "has system identifier '$own', but $primary has '$system'"
+    echo 'holds a newly initialized database cluster'
+  elif [ ! -e "$config" ] || [ ! -d "$DATA/pg_wal" ]; then
+    echo 'is incomplete'
+  fi
+}
+
+foreign_data() { die "$DATA $1. To discard its data, stop the server, empty the directory and rebuild the node. Nothing was changed."; }
+
+# Replaces a data directory from which nothing but the configuration can be saved.
+rebuild_unusable() {
+  [ -n "$may_discard" ] || die "$DATA $unusable. Rebuild the node. Nothing was changed."
   [ "$owner" != root ] || die "$DATA must belong to the user that runs PostgreSQL. Nothing was changed."
-  wanted=$(primary_version)
-  [[ $("$BIN/postgres" -V) == *") $wanted"[!0-9]* ]] || die "$primary runs PostgreSQL $wanted, but $BIN has another version. Nothing was changed."
-  lock_data
-  is_new_host || die "another rejoin.sh has filled $DATA. Nothing was changed."
-  as_postgres find "$DATA" -mindepth 1 -delete
-  as_postgres chmod 700 "$DATA"
+  say "$DATA $unusable"
+  find_unlinked_disks
+  room=$(missing_room)
+  room=${room:-$(missing_space)}
+  [ -z "$room" ] || die "$room. Nothing was changed."
+  if ! is_new_host && { [ -e "$config" ] || { is_half_rewound && is_there "$kept"; }; }; then
+    keep_settings
+  else
+    as_postgres rm -rf "$kept"
+    as_postgres mkdir -m 700 "$kept"
+    as_postgres touch "$kept/.own"
+  fi
+  [ -e "$DATA/PG_VERSION" ] || ! is_running || write_version "$version" # pg_ctl needs the file
+  ! is_running || stop_server
+  trap - EXIT
+  ! is_new_host || as_postgres chmod 700 "$DATA"
   [ -z "$SLOT" ] || reserve_wal
-  say "copying $primary to $DATA"
-  base_backup "$DATA" --label=rejoin.sh --write-recovery-conf
-  as_postgres rm -rf "$kept"
-  as_postgres mkdir -m 700 "$kept"
-  as_postgres touch "$kept/.own"
-  as_postgres cp "$DATA/postgresql.auto.conf" "$kept"
+  copy
   restore_settings
-  as_postgres rm -rf "$kept"
-  start_standby || die "$node failed to start. Check its log."
+}
+
+# Stops the primary of a switchover while the target still streams, so that it needs no rewind. Failover Dashboard may
+# fail before the promotion, so this script starts the server again in that case. It is then still fenced.
+stop_for_switchover() {
+  local deadline current failures=0
+  if ! is_running || [[ $(configured synchronous_standby_names) != *'failover-dashboard: nobody, term'* ]]; then
+    die "no switchover has stopped writes on $DATA. Nothing was changed."
+  fi
+  trap '' HUP
+  exec >/dev/null 2>&1 # a closed connection must not end the script
+  stop_server
+  read_control
+  shutdown_position | as_postgres tee "$kept.stopped" || true
+  for ((deadline = SECONDS + 30; SECONDS < deadline && failures < 3; )); do
+    if current=$(identify); then [ "$current" = "$identity" ] || return 0; else failures=$((failures + 1)); fi
+    sleep 0.2
+  done
+  start_server
+  return 1
+}
+
+shutdown_position() { control 'Database cluster state' && control 'Latest checkpoint location' && control 'Time of latest checkpoint'; }
+
+# Checks that the server has not run since stop_for_switchover, and that the new primary has its last WAL record.
+stopped_before_fork() {
+  [ -z "$rebuild" ] && [ -n "$fork" ] && [ "$(control 'Database cluster state')" = 'shut down' ] &&
+    [ "$(cat "$kept.stopped" 2>/dev/null)" = "$(shutdown_position)" ] && ends_before_fork
+}
+
+finish() {
+  start_standby || die "$node failed to start. Check its log. Its original configuration is saved in $kept"
+  as_postgres rm -rf "$kept" "$kept.stopped"
   say "$node is a standby of $primary"
 }
 
@@ -1017,17 +1219,31 @@ find_server
 DATA=$(readlink -f "$DATA") # resolve symlinks
 named_slot=$SLOT
 SLOT=${SLOT:-$(configured primary_slot_name)}
-if is_new_host; then
-  build_new_standby
-  exit
-fi
+lock_data
 find_disks
 
-identity=$(identify) || cannot_connect
+identity=$(identify) || identity=
 read -r system timeline <<<"$identity"
+if [ "$required" = stop-first ] && read_control && ! is_standby && [[ -z $system || $system == "$(control 'Database system identifier')" ]]; then
+  stop_server
+  die() { say "${*/Nothing was changed/The server was stopped}" >&2; exit 1; }
+fi
+[ -n "$identity" ] || cannot_connect
+if [ -n "$rebuild" ] && wanted=$(primary_version) && [[ $("$BIN/postgres" -V) != *") $wanted"[!0-9]* ]]; then
+  die "$primary runs PostgreSQL $wanted, but $BIN has another version. Install it, and set BIN or CLUSTER in $settings. Nothing was changed."
+fi
+! is_half_rewound || may_discard=yes
+unusable=$(why_unusable)
+if [ -n "$unusable" ]; then
+  rebuild_unusable
+  finish
+  exit
+fi
+if [ "$required" = clean-stop ]; then
+  stop_for_switchover
+  exit
+fi
 read_control
-own=$(control 'Database system identifier')
-[ "$system" = "$own" ] || die "$2:$3 has system identifier '$system', but $DATA has '$own'. Nothing was changed."
 why_copied='REWIND is empty' is_copied=
 if is_half_rewound; then
   why_copied="an interrupted pg_rewind has left $DATA unusable"
@@ -1036,6 +1252,8 @@ if is_half_rewound; then
 elif [ -n "$rebuild" ]; then
   why_copied='a rebuild needs one. To copy in place, stop the server and empty its data directory'
   REWIND=
+elif ! is_running && [ -e "$kept.stopped" ] && find_fork && stopped_before_fork; then
+  is_copied=clean
 elif is_new_copy; then
   is_copied=yes
 elif [ -n "$REWIND" ] && has_timeline_id_conflict; then
@@ -1047,15 +1265,17 @@ room=$(missing_room)
 [ -n "$REWIND$is_copied$room" ] || room=$(missing_space)
 if [ -n "$room" ] && [ -z "$is_copied" ]; then
   [ -n "$REWIND" ] || die "$room, and $why_copied. Nothing was changed."
-  as_postgres psql -w -XAtq -d "$REWIND $address" -c 'select' >/dev/null || die "$room, and the REWIND user cannot connect. Nothing was changed."
+  as_rewind 'select' >/dev/null || die "$room, and the REWIND user cannot connect. Nothing was changed."
   say "$room. Only pg_rewind will be tried."
 fi
 
 keep_settings
 SAVE_DIRECTORY=$(readlink -m "${SAVE_DIRECTORY:-$home/rejoin-saved}")
 [[ $SAVE_DIRECTORY/ != "$DATA"/* ]] || die "SAVE_DIRECTORY in $settings must be outside the data directory. Nothing was changed."
+was_running=$(! is_running || echo yes)
 stop_server
 if ! identify >/dev/null; then
+  [ -n "$was_running" ] || cannot_connect
   start_server
   die "$2:$3 stopped responding when the local server stopped. The local server was restarted. Check that they are not the same server."
 fi
@@ -1072,11 +1292,18 @@ if [ -z "$is_copied" ] && ! is_half_rewound; then
     REWIND=
   elif [ -z "$fork" ] && ! is_standby; then
     REWIND= # nothing was saved, so the old data must be kept
+  elif [ -n "$REWIND" ]; then
+    may_discard=yes # a rewind would discard the same data
   fi
 fi
 trap - EXIT
 [ ! -e "$saved_link" ] || send_report
-if [ -n "$is_copied" ]; then
+if [ "$is_copied" = clean ]; then
+  say "$DATA was shut down before the promotion, and needs no rewind"
+  archive_rest
+  as_postgres find "$DATA/pg_replslot" -mindepth 1 -delete # as pg_rewind does: nothing would advance these slots
+  may_discard=yes
+elif [ -n "$is_copied" ]; then
   say "$DATA was already copied from $2:$3, but has not been started"
 elif rewind; then
   is_copied=yes
@@ -1085,15 +1312,14 @@ fi
 if [ -n "$is_copied" ] && ! finds_wal; then
   say "$DATA lacks WAL that $2:$3 has removed. A base backup is required."
   is_copied=
+  may_discard=yes
   find_disks # the rewind may have brought tablespaces
-  room=$(missing_room)
 fi
 if [ -z "$is_copied" ]; then
+  room=$(missing_room)
   room=${room:-$(missing_space)}
   [ -z "$room" ] || die "pg_rewind cannot rejoin the server, and $room. The server stays stopped."
-  copy "$2:$3"
+  copy
   restore_settings
 fi
-start_standby || die "$node failed to start. Check its log. Its original configuration is saved in $kept"
-as_postgres rm -rf "$kept"
-say "$node is a standby of $2:$3"
+finish

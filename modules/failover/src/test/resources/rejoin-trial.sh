@@ -42,7 +42,7 @@ outrun() {
 }
 lock=$(getent passwd "$(id -un)" | cut -d : -f 6)/.rejoin-$(cksum <<<"$place" | cut -d ' ' -f 1).lock
 aside=${lock%/*}/not-archived- # the system's identifier follows
-stop_all() { rm -f "$lock"; [ -z "${aside##*-}" ] || rm -rf "$aside"; chmod 755 "$here/disk"; for data in "$a_data" "$here/b"; do "$bin/pg_ctl" -D "$data" -m immediate stop || true; done; }
+stop_all() { rm -f "$lock" "${lock%lock}wal"; [ -z "${aside##*-}" ] || rm -rf "$aside"; chmod 755 "$here/disk"; for data in "$a_data" "$here/b"; do "$bin/pg_ctl" -D "$data" -m immediate stop || true; done; }
 trap stop_all EXIT
 
 # DIRECTORY PLACE COMMAND...: runs the command with DIRECTORY privately mounted at PLACE.
@@ -245,14 +245,10 @@ END
   kill "$other"
   wait "$other" || true
 fi
-if [ "$way" = removed ]; then # only a base backup can help, and there is no room for it yet
+if [ "$way" = removed ]; then # only a base backup can help, and the directory cannot be renamed
   sql "$b" "alter system set wal_keep_size = 0"
   sql "$b" "select pg_reload_conf()" >/dev/null
   outrun
-  ! "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-  grep 'lacks WAL' "$here/refused"
-  grep 'stays stopped' "$here/refused"
-  chmod 755 "$here/disk"
 fi
 if [ "$layout $way" = 'plain rewind' ]; then # as root, where systemd has another server, too
   mkdir "$here/root"

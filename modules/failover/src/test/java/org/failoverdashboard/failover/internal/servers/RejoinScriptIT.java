@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The script of docs/operations/rejoin.md on Debian's servers; rejoin-trial.sh says what happens to
@@ -90,6 +91,13 @@ class RejoinScriptIT {
     assertThat(new ScriptReport("a", parts.summary()).report(true).transactions()).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"clean_stop", "abandoned_stop", "default_retention", "stop_first", "rebuilds"})
+  void recoversOnDefaultSettings(String scenario) throws Exception {
+    run(asPostgres("bash", directory + "/recovery.sh", scenario, port(), port()));
+  }
+
   private ScriptReport.Parts diverge(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/diverged.sh", scenario, port(), port()));
     List<String> reports = new ArrayList<>();
@@ -103,6 +111,7 @@ class RejoinScriptIT {
     Files.copy(Path.of("../failover/src/main/bash/rejoin.sh"), directory.resolve("rejoin.sh"));
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
+    Files.copy(Path.of("src/test/resources/recovery-trial.sh"), directory.resolve("recovery.sh"));
     if (isRoot()) {
       run(List.of("chown", "-R", "postgres", directory.toString()));
     }
