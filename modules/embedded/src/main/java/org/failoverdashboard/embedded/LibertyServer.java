@@ -390,6 +390,8 @@ public final class LibertyServer implements AutoCloseable {
     command.add("-Djdk.attach.allowAttachSelf=true");
     command.add("@" + home.resolve("lib/platform/java/java24.options"));
     command.add("@" + settings.serverDirectory().resolve("jvm.options"));
+    command.add(
+        "-Djava.security.properties=" + settings.serverDirectory().resolve("name-cache.security"));
     if (isFleetSmall()) {
       command.add("@" + settings.serverDirectory().resolve("small-fleet.options"));
     }
