@@ -324,6 +324,7 @@
                   <directory>${project.basedir}/../liberty-config</directory>
                   <includes>
                     <include>*.options</include>
+                    <include>*.security</include>
                   </includes>
                 </resource>
               </resources>

@@ -8,7 +8,7 @@
 --   SET password_encryption = 'scram-sha-256';       -- before version 14 MD5 is the default
 --   CREATE ROLE failover LOGIN PASSWORD '...' CONNECTION LIMIT 20;
 --   GRANT failover_act TO failover;       -- or failover_watch, for monitoring only
---   ALTER ROLE failover REPLICATION;      -- to manage slots and block streaming from a former primary
+--   ALTER ROLE failover REPLICATION;      -- to manage slots, read timeline histories and block streaming from a former primary
 --
 -- Blocking needs a connection limit of at least twice max_wal_senders, because half of it is kept for monitoring.
 
@@ -32,13 +32,15 @@ END $$;
 CREATE ROLE failover_act NOLOGIN;
 GRANT failover_watch TO failover_act;
 GRANT pg_signal_backend TO failover_act;
+-- Shortens a switchover that has to stop the primary.
+GRANT pg_checkpoint TO failover_act;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO failover_act;
 GRANT EXECUTE ON FUNCTION pg_reload_conf() TO failover_act;
 -- Used when a standby cannot be detached.
 GRANT EXECUTE ON FUNCTION pg_wal_replay_pause(), pg_wal_replay_resume() TO failover_act;
 GRANT ALTER SYSTEM ON PARAMETER
   primary_conninfo, primary_slot_name, synchronous_standby_names, synchronous_commit,
-  default_transaction_read_only, wal_receiver_timeout
+  default_transaction_read_only, wal_receiver_timeout, wal_keep_size
   TO failover_act;
 
 -- PostgreSQL 16 and later: keep logical slots on the standbys. This also needs REPLICATION, and CONNECT on their databases.
@@ -62,6 +64,6 @@ END $$;
 --   pg_hba.conf permits a replication connection. Without it, slots are not changed. A repointed standby whose slot is
 --   missing streams without one and relies on wal_keep_size until you set primary_slot_name again. A standby can also
 --   stream from a restarted former primary, and then needs pg_rewind or a base backup.
--- * Detecting diverged timelines needs pg_read_file for pg_wal/*.history. That function can read every file in the data
---   directory, including password hashes. To allow it:
+-- * Without REPLICATION, detecting diverged timelines needs pg_read_file for pg_wal/*.history. That function can read
+--   every file in the data directory, including password hashes. To allow it:
 --     GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO failover_watch;

@@ -140,7 +140,7 @@ public record LabSpec(
     Map<String, String> all = new LinkedHashMap<>();
     all.put("fsync", "on");
     all.put("wal_log_hints", "on");
-    all.put("wal_keep_size", "256MB");
+    all.put("wal_keep_size", "1GB");
     // initdb would make them as small as its segments are.
     all.put("min_wal_size", "80MB");
     all.put("max_wal_size", "1GB");

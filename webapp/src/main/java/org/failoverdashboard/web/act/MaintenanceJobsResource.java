@@ -52,6 +52,8 @@ public class MaintenanceJobsResource {
   /** The request body of a rebuild. The reason is required. */
   public record RebuildForm(@Nullable String reason, @Nullable Boolean dryRun) {}
 
+  public record RejoinAccepted(String cluster, String node) {}
+
   public record JobList(List<MaintenanceJob> items) {}
 
   public record VersionList(List<NodeVersion> items) {}
@@ -122,6 +124,24 @@ public class MaintenanceJobsResource {
         JobRequest.rebuild(node, ReasonValidator.stripped(sent.reason())),
         isSet(sent.dryRun()),
         key);
+  }
+
+  @POST
+  @Path("clusters/{cluster}/nodes/{node}/rejoin")
+  @Operation(
+      summary = "Retry a failed rejoin now",
+      description = "The node's status and the cluster's events show the result.")
+  @APIResponse(
+      responseCode = "202",
+      description = "The leader instance runs the rejoin command",
+      content = @Content(schema = @Schema(implementation = RejoinAccepted.class)))
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response retryRejoin(
+      @PathParam("cluster") String cluster,
+      @PathParam("node") String node,
+      @Nullable ReasonForm form) {
+    service.retryRejoin(cluster, node, caller.actor(), ReasonForm.given(form));
+    return Response.accepted(new RejoinAccepted(cluster, node)).build();
   }
 
   @GET

@@ -3,6 +3,7 @@ package org.failoverdashboard.web.inventory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -15,7 +16,11 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.ResumePreview;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.act.ReasonForm;
 import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +51,8 @@ public class PauseAndMaintenanceResource {
   public record PauseForm(@Nullable String reason, @Nullable String until) {}
 
   @Inject private InventoryRequestHandler requestHandler;
+  @Inject private Inventory inventory;
+  @Inject private PredictionService predictions;
   @Inject private Time time;
 
   @POST
@@ -72,6 +79,18 @@ public class PauseAndMaintenanceResource {
   public Response resume(@PathParam("cluster") String cluster, @Nullable ReasonForm form) {
     requestHandler.write(new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)));
     return EntityTags.ok(requestHandler.cluster(cluster));
+  }
+
+  @GET
+  @Path("clusters/{cluster}/resume-preview")
+  @Operation(summary = "Show whether resuming a cluster would start a failover")
+  @APIResponse(responseCode = "200", description = "The effect of resuming now")
+  public ResumePreview previewResume(@PathParam("cluster") String cluster) {
+    return predictions.resume(
+        inventory
+            .cluster(cluster)
+            .orElseThrow(() -> new NotInInventoryException("There is no cluster " + cluster + "."))
+            .id());
   }
 
   private @Nullable Instant end(@Nullable String until) {

@@ -133,10 +133,16 @@ final class EarlierReleaseIT {
     JsonNode policy = client.get("/api/v1/clusters/legacy/policy");
 
     Map.of(
-            "profile", "fastest",
-            "shutdown_grace_ms", "0",
-            "data_loss_delay_ms", "0",
-            "preserve_logical_slots", "false")
+            "profile",
+            "fastest",
+            "shutdown_grace_ms",
+            "0",
+            "data_loss_delay_ms",
+            "0",
+            "preserve_logical_slots",
+            "false",
+            "wal_retention_bytes",
+            "0")
         .forEach((setting, earlierBehavior) ->
             assertThat(policy.required(setting).asText())
                 .as(setting)

@@ -112,7 +112,7 @@ final class AdmissionIT extends UnchangedInventory {
                 .valueStream()
                 .filter(item -> !item.path("given").asBoolean())
                 .map(item -> item.path("right").asText()))
-        .containsExactlyInAnyOrder("end-sessions-of-superusers", "read-histories");
+        .containsExactlyInAnyOrder("end-sessions-of-superusers");
     assertThat(adminRestClient.get("/clusters/orders/nodes/nobody/rights").status()).isEqualTo(404);
   }
 }

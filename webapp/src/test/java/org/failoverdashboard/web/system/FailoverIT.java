@@ -51,7 +51,7 @@ final class FailoverIT {
     LibertyServer liberty = system.program().program().liberty();
 
     assertThat(ProcessHandle.of(liberty.pid()).orElseThrow().info().commandLine().orElseThrow())
-        .contains("small-fleet.options");
+        .contains("small-fleet.options", "name-cache.security");
     assertThat(Files.readString(liberty.smallFleet())).contains("servers are monitored");
   }
 

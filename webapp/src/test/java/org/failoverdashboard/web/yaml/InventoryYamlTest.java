@@ -63,7 +63,8 @@ class InventoryYamlTest {
                         8L,
                         "region",
                         "continue",
-                        true),
+                        true,
+                        1L << 30),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

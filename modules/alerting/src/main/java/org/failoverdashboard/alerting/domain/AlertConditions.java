@@ -19,11 +19,11 @@ final class AlertConditions {
 
   private AlertConditions() {}
 
-  static Function<AlertFacts, Stream<AlertMatch>> finding(String check) {
+  static Function<AlertFacts, Stream<AlertMatch>> finding(String... checks) {
     return clusters(watched ->
         Stream.ofNullable(watched.readiness())
             .flatMap(it -> it.findings().stream())
-            .filter(finding -> finding.check().equals(check))
+            .filter(finding -> List.of(checks).contains(finding.check()))
             .findFirst()
             .map(finding -> watched.at(finding.node(), finding.consequence())));
   }

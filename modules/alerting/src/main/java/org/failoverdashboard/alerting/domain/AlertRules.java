@@ -96,7 +96,11 @@ public final class AlertRules {
   private static boolean isKnown(Alert alert, ClusterAlertFacts watched) {
     return switch (alert.kind()) {
       case NOT_READY -> watched.readiness() != null && !watched.view().paused();
-      case CERTIFICATE_ENDS, COMMAND_FAILED -> watched.readiness() != null;
+      case CERTIFICATE_ENDS,
+          COMMAND_FAILED,
+          StandbyAlerts.REJOIN_FAILED,
+          StandbyAlerts.REBUILD_NEEDED ->
+          watched.readiness() != null;
       case NO_PRIMARY ->
           watched.diagnosis().primaryResponds()
               || watched.diagnosis() == Diagnosis.Kind.FOLLOWING

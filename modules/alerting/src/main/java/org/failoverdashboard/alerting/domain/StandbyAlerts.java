@@ -24,6 +24,8 @@ final class StandbyAlerts {
   private static final String GOAL_UNMET = "synchronous-goal-unmet";
   static final String NO_STANDBY = "no-standby";
   static final String STANDBY_AWAY = "standby-away";
+  static final String REJOIN_FAILED = "rejoin-failed";
+  static final String REBUILD_NEEDED = "rebuild-needed";
   static final String LAG = "lag";
 
   /** Follows the alert rules of CloudNativePG, pgmonitor and postgres_exporter. */
@@ -68,6 +70,22 @@ final class StandbyAlerts {
               "Redundancy is reduced. Check the standby's state on the cluster page and"
                   + " its PostgreSQL log.",
               StandbyAlerts::unavailableStandbyMatches),
+          new AlertRule(
+              REJOIN_FAILED,
+              WARNING,
+              ONE_MINUTE,
+              "the rejoin command for a node fails",
+              "the command succeeds, or the node is streaming or in maintenance",
+              "Fix the cause on the node's host, then select Retry now on the cluster page or run failover rejoin.",
+              finding(REJOIN_FAILED)),
+          new AlertRule(
+              REBUILD_NEEDED,
+              WARNING,
+              ONE_MINUTE,
+              "a standby has diverged from the primary, or needs WAL that the primary has removed",
+              "the standby is rewound or rebuilt",
+              "The standby cannot catch up by itself. Save any rows that exist only there, then rebuild it.",
+              finding("standby-diverged", "wal-gone")),
           new AlertRule(
               LAG,
               WARNING,

@@ -19,6 +19,7 @@ public final class ClientCommands {
           MaintenanceCommand.class,
           JobCommand.Restart.class,
           JobCommand.Rebuild.class,
+          RetryRejoinCommand.class,
           RegionMoveCommand.Evacuate.class,
           RegionMoveCommand.Failback.class,
           WaitCommand.class,

@@ -1,24 +1,46 @@
 package org.failoverdashboard.client.commands;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "resume", description = "Resume a paused cluster.")
+@Command(
+    name = "resume",
+    description = "Resume a paused cluster, and show any failover that this starts.")
 final class ResumeCommand extends ChangeCommand {
   @Parameters(paramLabel = "CLUSTER", description = "The cluster's name.")
   String cluster = "";
 
   @Override
   protected ExitStatus run(ClientSession session) {
+    preview(session);
     return apply(
         session,
         ApiClient.path("clusters", cluster),
         "resume",
         JsonTrees.object(),
         "resume " + cluster);
+  }
+
+  /** Asks only on a terminal, so that scripts need no {@code --yes}. */
+  private void preview(ClientSession session) {
+    JsonNode preview;
+    try {
+      preview = session.api().get(ApiClient.path("clusters", cluster, "resume-preview"));
+    } catch (ApiException unavailable) {
+      // An older server has no preview. The request to resume reports any other error.
+      return;
+    }
+    session.terminal().printError(preview.path("summary").asText());
+    if (preview.path("fails_over").asBoolean()
+        && !confirmation.dryRun
+        && session.terminal().interactive()) {
+      confirmation.require(session, "Resume " + cluster + " and fail over?");
+    }
   }
 }

@@ -21,5 +21,16 @@ public final class FileSettingsSql {
   public static final String LOCATION =
       "coalesce(sourcefile || ', line ' || sourceline, 'its configuration')";
 
+  /**
+   * Selects the errors in pg_hba.conf that a reload ignores but that prevent a start. A line that
+   * can merely never match has an error too, but keeps its type.
+   */
+  public static final String HBA_ERRORS =
+      """
+      select format('line %s: %s', line_number, coalesce(error, 'it is invalid')) as error
+      from pg_hba_file_rules where type is null
+      union all select 'it has no entries' where not exists (select from pg_hba_file_rules)
+      """;
+
   private FileSettingsSql() {}
 }

@@ -66,6 +66,16 @@ public record DecisionSnapshot(
         observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
   }
 
+  /** Returns a copy in which the cluster is not paused. */
+  public DecisionSnapshot ifResumed() {
+    return new DecisionSnapshot(
+        observations.with(observations.cluster().resumed()),
+        diagnosis,
+        votes,
+        circumstances,
+        nowNanos);
+  }
+
   /** Returns a copy with automatic failover enabled. */
   public DecisionSnapshot ifAutomatic() {
     Cluster cluster = observations.cluster();

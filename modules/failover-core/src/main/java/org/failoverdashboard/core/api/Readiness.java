@@ -45,6 +45,9 @@ public record Readiness(
           "upstream-fixed",
           "upstream-unreadable");
 
+  private static final Set<String> PREVENT_REWIND =
+      Set.of("no-rewind", "no-rewind-from", "wal-not-retained", "wal-retention-low");
+
   /** A result without findings. */
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
@@ -103,6 +106,14 @@ public record Readiness(
     return of(standby)
         .filter(finding -> it.test(finding.severity()) || preventsDetach(finding.check()))
         .findFirst();
+  }
+
+  /** Returns whether pg_rewind may be unable to make the primary a standby of the target. */
+  public boolean rewindMayFail(Node target) {
+    return findings.stream()
+        .filter(
+            it -> it.node() == null || it.node().equals(target.name()) || it.node().equals(primary))
+        .anyMatch(it -> PREVENT_REWIND.contains(it.check()));
   }
 
   /** Returns whether a failover could detach the standby and read its WAL position. */

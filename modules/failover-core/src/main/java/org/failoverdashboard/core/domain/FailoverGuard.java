@@ -49,8 +49,7 @@ public enum FailoverGuard {
       "fail over manually and accept possible data loss",
       snapshot ->
           snapshot.observations().primary().flatMap(NodeObservations::lastKnown).isEmpty()
-              ? "this instance has never reached the primary, so its replication settings"
-                  + " are unknown"
+              ? whyPrimaryIsUnknown(snapshot)
               : null),
 
   NOT_LEADING(
@@ -183,6 +182,12 @@ public enum FailoverGuard {
   /** The primary, while it is in maintenance. */
   static Optional<Node> primaryInMaintenance(DecisionSnapshot snapshot) {
     return snapshot.observations().primary().map(NodeObservations::node).filter(Node::maintenance);
+  }
+
+  private static String whyPrimaryIsUnknown(DecisionSnapshot snapshot) {
+    return snapshot.observations().primaryDataReplaced()
+        ? "the primary was upgraded or restored, and no standby has what it has written since"
+        : "this instance has never reached the primary, so its replication settings are unknown";
   }
 
   private static boolean agrees(DecisionSnapshot snapshot, InstanceVote vote) {

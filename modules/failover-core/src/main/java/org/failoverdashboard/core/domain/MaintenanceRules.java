@@ -33,6 +33,10 @@ public final class MaintenanceRules {
   /** Returns why a standby is not streaming from the primary's timeline. */
   public static Optional<String> notStreaming(ClusterObservations seen, NodeObservations standby) {
     String name = standby.node().name();
+    Optional<String> rejoinFailure = seen.rejoinFailure(standby.node());
+    if (rejoinFailure.isPresent()) {
+      return Optional.of("The rejoin of " + name + " failed: " + rejoinFailure.get() + ".");
+    }
     ServerState state = standby.current().orElse(null);
     if (state == null) {
       return Optional.of(
@@ -138,7 +142,8 @@ public final class MaintenanceRules {
   }
 
   private static boolean isManaged(ClusterObservations seen) {
-    return seen.cluster().policy().managesSynchronousStandbys()
+    return !seen.cluster().paused()
+        && seen.cluster().policy().managesSynchronousStandbys()
         && primary(seen)
             .filter(it -> ManagedStandbyNames.isManaged(it.synchronousStandbyNames()))
             .isPresent();

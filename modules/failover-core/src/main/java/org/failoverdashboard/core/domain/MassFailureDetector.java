@@ -16,13 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects mass failures and holds the state of the mass-failover circuit breaker. The breaker trips
  * when too many clusters fail at once and no region outage explains it. It blocks automatic
- * failovers until an operator releases it, a region outage explains the remaining failures, or all
- * clusters have been healthy for a while.
+ * failovers until an operator releases it, a region outage explains the failures, or too few
+ * clusters are still failing.
  *
- * <p>Failures count together if they fall within a short window, even if some clusters were already
- * failed over. A cluster is excluded until it recovers if it was failing at a release, or well
- * before the others. That exclusion takes longer if no other region confirms that the failure is
- * local.
+ * <p>Only clusters that are failing now count. A cluster is excluded until it recovers if it was
+ * failing at a release, or well before the others. That exclusion takes longer if no other region
+ * confirms that the failure is local.
  *
  * <p>Times are on this instance's monotonic clock. Thread-safe.
  */
@@ -69,6 +68,7 @@ public final class MassFailureDetector {
   public synchronized Optional<MassFailure> update(RegionOutageDetector fleet, long nowNanos) {
     Map<ClusterId, PrimaryFailure> losses = fleet.losses(nowNanos);
     apart.retainAll(losses.keySet());
+    lately.keySet().retainAll(losses.keySet());
     lately.values().removeIf(failing -> longAgo(failing, nowNanos));
     if (lately.isEmpty()) {
       onSinceNanos = null;
@@ -76,8 +76,7 @@ public final class MassFailureDetector {
     losses.forEach(
         (cluster, primaryFailure) -> recordFailure(cluster, primaryFailure, fleet, nowNanos));
     lastWatched = fleet.activeClusters().size();
-    boolean calm =
-        lately.isEmpty() || (onSinceNanos == null && !tooMany(lately.size(), lastWatched));
+    boolean calm = !tooMany(lately.size(), lastWatched);
     Optional<String> unexplained =
         calm ? Optional.empty() : fleet.unexplained(lost(lately.values()), nowNanos);
     if (!calm && unexplained.isEmpty()) {
@@ -144,14 +143,10 @@ public final class MassFailureDetector {
   public synchronized Optional<MassFailure> predict(RegionOutageDetector supposed, long nowNanos) {
     Map<ClusterId, PrimaryFailure> together = new HashMap<>(supposed.losses(nowNanos));
     together.keySet().removeAll(apart);
-    lately.forEach((cluster, failing) -> {
-      if (!longAgo(failing, nowNanos)) {
-        together.putIfAbsent(cluster, failing.loss());
-      }
-    });
+
     int watched = supposed.activeClusters().size();
     Long since = onSinceNanos;
-    if (together.isEmpty() || (since == null && !tooMany(together.size(), watched))) {
+    if (!tooMany(together.size(), watched)) {
       return Optional.empty();
     }
     Duration lasting = since == null ? Duration.ZERO : Duration.ofNanos(nowNanos - since);

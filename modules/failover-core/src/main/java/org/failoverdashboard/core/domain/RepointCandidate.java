@@ -214,8 +214,7 @@ public record RepointCandidate(
         ? Optional.of(
             "cannot verify that its timeline %d matches that of %s: pg_wal/%08X.history must exist"
                     .formatted(own, leader, own)
-                + " on both nodes, and reading it requires GRANT EXECUTE ON FUNCTION"
-                + " pg_read_file(text, bigint, bigint, boolean)")
+                + " on both nodes, and reading it requires the REPLICATION attribute")
         : Optional.empty();
   }
 

@@ -151,6 +151,9 @@ public interface NodeOperations {
   Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
+  /** Runs a checkpoint, so that a shutdown soon afterwards has little to write. */
+  default void checkpoint(Node primary, Duration timeout) throws NodeOperationException {}
+
   /** Reverts {@link #quiesce}, unless the primary has since been quiesced in another term. */
   void release(Node primary, long term) throws NodeOperationException;
 

@@ -46,6 +46,7 @@ public final class Switchover {
   private final Failover failover;
   private final Time time;
   private SlotHandover slots = SlotHandover.NONE;
+  private PrimaryShutdown shutdown = PrimaryShutdown.NONE;
   private Runnable resumeClients = () -> {};
   private boolean quiescing;
   private boolean released;
@@ -75,9 +76,10 @@ public final class Switchover {
    *
    * @param resumeClients runs after a rollback, so that clients do not wait for the failure hook
    */
-  public FailoverResult begin(SlotHandover slots, Runnable resumeClients)
+  public FailoverResult begin(SlotHandover slots, PrimaryShutdown shutdown, Runnable resumeClients)
       throws InterruptedException {
     this.slots = slots;
+    this.shutdown = shutdown;
     this.resumeClients = resumeClients;
     FailoverResult result = begin();
     if (result instanceof FailoverResult.Completed completed
@@ -233,6 +235,15 @@ public final class Switchover {
     } catch (NodeOperationException failed) {
       report.failed(FailoverStep.QUIESCE, target, failed.reason());
       return undo("target-behind", failed.reason());
+    }
+    try {
+      if (shutdown != PrimaryShutdown.NONE) {
+        failover.authorizer().confirm(FailoverStep.QUIESCE, primary);
+        shutdown.run();
+      }
+    } catch (NodeOperationException failed) {
+      // A failing host must not prevent the switchover from it.
+      report.failed(FailoverStep.QUIESCE, primary, failed.reason());
     }
     return detachAndPromote(end);
   }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rejoins whether a rejoin command is configured
  * @param rejoinsByName whether that command receives the application name to stream with
+ * @param stopsPrimary whether that command can stop a primary for a switchover
  * @param controlRegion the region of the control primary; null if unknown
  * @param betterControlRegion a region with an instance and fewer primaries; null if there is none
  * @param clientProblems the faults of the cluster's poolers and DNS names
@@ -16,16 +17,17 @@ import org.jspecify.annotations.Nullable;
 public record DeploymentFacts(
     boolean rejoins,
     boolean rejoinsByName,
+    boolean stopsPrimary,
     @Nullable String controlRegion,
     @Nullable String betterControlRegion,
     List<ClientProblem> clientProblems) {
 
   public DeploymentFacts(boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {
-    this(rejoins, rejoinsByName, controlRegion, null, List.of());
+    this(rejoins, rejoinsByName, rejoins, controlRegion, null, List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
     return new DeploymentFacts(
-        rejoins, rejoinsByName, controlRegion, betterControlRegion, problems);
+        rejoins, rejoinsByName, stopsPrimary, controlRegion, betterControlRegion, problems);
   }
 }

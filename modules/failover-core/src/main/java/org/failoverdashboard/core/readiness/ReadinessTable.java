@@ -33,6 +33,7 @@ public final class ReadinessTable {
               WriteChecks.ROWS,
               SwitchoverChecks.ROWS,
               ClientChecks.ROWS,
+              RecoveryChecks.ROWS,
               RejoinChecks.ROWS,
               ProtectionChecks.ROWS,
               RegionChecks.ROWS,

@@ -9,8 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.domain.StandbyNameResolver;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -121,9 +124,8 @@ final class RejoinChecks {
                       .filter(server ->
                           server.setting("wal_log_hints").equals("off")
                               && server.setting("data_checksums").equals("off"))
-                      .map(server -> Hit.on(server, "", "")),
-              "After a failover or switchover, {node} would need a new base backup:"
-                  + " pg_rewind requires wal_log_hints or data checksums.",
+                      .map(server -> Hit.on(server, copyRisk(facts), "")),
+              "{node} would need {name}:" + " pg_rewind requires wal_log_hints or data checksums.",
               "Enable wal_log_hints on all nodes and schedule a restart. Pause the"
                   + " cluster first, so that the restart cannot trigger a failover.",
               "ALTER SYSTEM SET wal_log_hints = on"),
@@ -136,12 +138,33 @@ final class RejoinChecks {
                   facts
                       .standbys()
                       .filter(standby -> standby.setting("full_page_writes").equals("off"))
-                      .map(standby -> Hit.on(standby, "", "")),
-              "If {node} is promoted, the former primary will need a new base backup:"
+                      .map(standby -> Hit.on(standby, copyRisk(facts), "")),
+              "If {node} is promoted, the former primary would need {name}:"
                   + " pg_rewind requires full_page_writes on its source.",
               "Enable full_page_writes, unless base backups are quick and the file"
                   + " system prevents torn pages.",
               "ALTER SYSTEM SET full_page_writes = on" + RELOAD),
+          new ReadinessCheck(
+              "wal-not-retained",
+              LONG_WAY_BACK,
+              "a node of a cluster with standbys has a wal_keep_size of 0",
+              facts -> retentionHits(facts, server -> server.setting("wal_keep_size").equals("0")),
+              "WAL is not retained on {name}.",
+              "{value}",
+              null),
+          new ReadinessCheck(
+              "wal-retention-low",
+              Finding.Severity.WORTH_KNOWING,
+              "a node's wal_keep_size is above 0 but below its max_wal_size",
+              facts ->
+                  retentionHits(
+                      facts,
+                      server ->
+                          server.number("wal_keep_size") > 0
+                              && server.number("wal_keep_size") < server.number("max_wal_size")),
+              "Less WAL than max_wal_size is retained on {name}.",
+              "{value}",
+              null),
           new ReadinessCheck(
               "no-rejoin-command",
               LONG_WAY_BACK,
@@ -166,6 +189,52 @@ final class RejoinChecks {
               null));
 
   private RejoinChecks() {}
+
+  /** Says when a former primary that cannot be rewound is copied, and how large the copy is. */
+  private static String copyRisk(ReadinessContext facts) {
+    String size =
+        facts
+            .primary()
+            .flatMap(it -> it.number(Kind.DATA_SIZE))
+            .map(bytes -> " (about " + UnitFormat.bytes(bytes) + ")")
+            .orElse("");
+    return "a full copy"
+        + size
+        + (facts.equipment().stopsPrimary()
+            ? " after a failover, or after a switchover in which rejoin.sh cannot stop it"
+            : " after a failover or switchover");
+  }
+
+  private static Stream<Hit> retentionHits(
+      ReadinessContext facts, Predicate<ServerInspection> affected) {
+    List<ServerInspection> servers = facts.answered().filter(affected).toList();
+    if (servers.isEmpty() || facts.cluster().nodes().size() == 1 || facts.acts().isMonitorOnly()) {
+      return Stream.empty();
+    }
+    String nodes =
+        servers.stream().map(it -> it.node().name()).sorted().collect(Collectors.joining(", "));
+    return Stream.of(
+        Hit.everywhere(
+            nodes + " (wal_keep_size), so a former primary may need " + copyRisk(facts),
+            retentionRemedy(facts, servers.getFirst())));
+  }
+
+  private static String retentionRemedy(ReadinessContext facts, ServerInspection server) {
+    String size =
+        "at least "
+            + UnitFormat.bytes(server.number("max_wal_size") << 20)
+            + " if the disk has room.";
+    if (WalRetentionRules.isSetByUser(server) || !facts.acts().isOwnedHere()) {
+      return "Set wal_keep_size on these nodes to " + size;
+    }
+    return server
+            .missing(WalRetentionRules.PRIVILEGE)
+            .map(privilege -> "Run " + privilege.grant() + ". ")
+            .findFirst()
+            .orElse("")
+        + "Set the policy's WAL retention to "
+        + size;
+  }
 
   private static Stream<Hit> rejoinsUncounted(ReadinessContext facts) {
     ClusterObservations seen = facts.snapshot().observations();

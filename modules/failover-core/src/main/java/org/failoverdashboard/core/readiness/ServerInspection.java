@@ -50,6 +50,7 @@ public record ServerInspection(
           "max_prepared_transactions",
           "max_replication_slots",
           "max_wal_senders",
+          "max_wal_size",
           "max_worker_processes",
           "primary_conninfo",
           "primary_slot_name",
@@ -65,6 +66,7 @@ public record ServerInspection(
           "synchronized_standby_slots",
           "synchronous_commit",
           "synchronous_standby_names",
+          "wal_keep_size",
           "wal_level",
           "wal_log_hints");
 
@@ -124,6 +126,15 @@ public record ServerInspection(
     LOOSE_ROLE,
     /** From which byte of the WAL on a primary keeps it. */
     OLDEST_WAL,
+    /**
+     * The last {@code wal_keep_size} as written in postgresql.auto.conf, marked {@code auto}, or in
+     * the other files.
+     */
+    WAL_KEEP_ENTRY,
+    /** The size of a primary's databases in bytes, up to ten minutes old. */
+    DATA_SIZE,
+    /** An error in pg_hba.conf that would prevent a start. */
+    HBA_ERROR,
     /** Up to which byte of the WAL a standby has it. */
     POSITION,
     /** A monitoring or replication role, and its password's expiry date. */

@@ -14,6 +14,7 @@ import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -145,6 +146,15 @@ public interface FailoverRepository extends FailoverLog {
    * failover.
    */
   List<RejoinCandidate> rejoinCandidates() throws FailoverLogException;
+
+  List<RejoinFailure> rejoinFailures() throws FailoverLogException;
+
+  /**
+   * Stores why a node's rejoin failed, and clears any request for a retry.
+   *
+   * @param cause null deletes the record
+   */
+  void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException;
 
   /** Marks a node as rejoined. Returns true only for the first caller. */
   boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException;

@@ -77,6 +77,8 @@ public final class PrimaryReconciler {
   /** The operation whose previous setting was recorded. A retry would see the changed setting. */
   private @Nullable UUID recordedCommitAlone;
 
+  private String namesBeforeCommitAlone = "";
+
   private @Nullable QuiescedPeriod quiescedPeriod;
 
   PrimaryReconciler(
@@ -302,16 +304,12 @@ public final class PrimaryReconciler {
             .orElse("");
     if (!ordered.id().equals(recordedCommitAlone)) {
       recordedCommitAlone = ordered.id();
-      supervisorContext
-          .emitter()
-          .write(
-              seen.cluster().name(),
-              "cluster.commits_alone",
-              ordered.by(),
-              state.incidentId(),
-              "%s: %s; the previous synchronous_standby_names was %s"
-                  .formatted(ordered.reason(), decision.reason(), before),
-              Map.of("node", primary.name(), "instead_of", before));
+      namesBeforeCommitAlone = before;
+      recordCommitAlone(
+          seen,
+          ordered,
+          "cluster.commit_alone_started",
+          "disabling synchronous replication on " + primary.name());
     }
     try {
       if (ManagedStandbyNames.isManaged(before)) {
@@ -324,12 +322,31 @@ public final class PrimaryReconciler {
         }
         await(seen.cluster(), primary, ANY_STANDBY, "");
       }
+      recordCommitAlone(seen, ordered, "cluster.commits_alone", decision.reason());
       supervisorContext.records().recordResult(ordered, decision, token);
     } catch (NodeOperationException | FailoverLogException error) {
       supervisorContext.errors().failed("disable synchronous replication", error);
       // The operation stays pending. Do not back off: the primary may have just failed, and
       // that would delay its failover.
     }
+  }
+
+  private void recordCommitAlone(
+      ClusterObservations observations, PendingOperation operation, String type, String detail) {
+    supervisorContext
+        .emitter()
+        .write(
+            observations.cluster().name(),
+            type,
+            operation.by(),
+            state.incidentId(),
+            "%s: %s; the previous synchronous_standby_names was %s"
+                .formatted(operation.reason(), detail, namesBeforeCommitAlone),
+            Map.of(
+                "node",
+                observations.primary().orElseThrow().node().name(),
+                "instead_of",
+                namesBeforeCommitAlone));
   }
 
   /**

@@ -21,7 +21,7 @@ final class StandbyAvailability {
   /** The largest lag with which a standby is added. Commits may have to wait for that much WAL. */
   private static final long MAX_LAG_BYTES = 16L << 20;
 
-  private record Progress(@Nullable Lsn flushed, long atNanos, boolean caughtUp) {}
+  private record Progress(@Nullable Lsn confirmed, long atNanos, boolean caughtUp) {}
 
   private final Map<String, Progress> progress = new HashMap<>();
 
@@ -55,22 +55,36 @@ final class StandbyAvailability {
   private Progress advance(NodeObservations standby, ServerState primary, long probedNanos) {
     String name = standby.node().name();
     Progress before = progress.get(name);
-    Lsn flushed =
+    Lsn confirmed =
         primary.senders().stream()
             .filter(it -> it.name().equals(name) && it.state().equals("streaming"))
-            .map(ServerState.Sender::flushed)
+            .map(sender -> confirmedPosition(primary, sender, standby))
             .max(Comparator.naturalOrder())
             .orElse(null);
-    if (flushed == null) {
+    if (confirmed == null) {
       return new Progress(
           null,
           before == null ? standby.unusableSince().orElse(probedNanos) : before.atNanos(),
           false);
     }
-    long lag = primary.position().bytesAheadOf(flushed);
-    if (lag <= 0 || (before != null && !flushed.equals(before.flushed()))) {
-      return new Progress(flushed, probedNanos, lag <= MAX_LAG_BYTES);
+    long lag = primary.position().bytesAheadOf(confirmed);
+    if (lag <= 0 || (before != null && !confirmed.equals(before.confirmed()))) {
+      return new Progress(confirmed, probedNanos, lag <= MAX_LAG_BYTES);
     }
-    return before == null ? new Progress(flushed, probedNanos, false) : before;
+    return before == null ? new Progress(confirmed, probedNanos, false) : before;
+  }
+
+  /**
+   * With {@code remote_apply}, commits wait for replay. A standby reports the replay of records
+   * other than commits late, so its own probe counts too.
+   */
+  private static Lsn confirmedPosition(
+      ServerState primary, ServerState.Sender sender, NodeObservations standby) {
+    if (!primary.synchronousCommit().equals("remote_apply")) {
+      return sender.flushed();
+    }
+    Lsn replayed =
+        standby.current().map(ServerState::replayed).orElse(Lsn.ZERO).max(sender.replayed());
+    return replayed.compareTo(sender.flushed()) < 0 ? replayed : sender.flushed();
   }
 }

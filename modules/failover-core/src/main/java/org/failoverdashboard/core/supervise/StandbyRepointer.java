@@ -242,8 +242,10 @@ final class StandbyRepointer {
         .map(ServerState::recovery)
         .map(ReplayProgress::heldUpBy)
         .map(holding -> "it must replay its local WAL first: " + holding)
-        .orElseGet(
-            () -> "check the PostgreSQL log on " + lost.node().address().host() + " for the cause");
+        .orElseGet(() ->
+            "check the readiness findings and the PostgreSQL log on "
+                + lost.node().address().host()
+                + " for the cause");
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
+import java.util.Optional;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.Failover;
@@ -16,6 +17,7 @@ import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -33,6 +35,7 @@ public record SupervisorContext(
     Poolers poolers,
     HookRunner hooks,
     SlotHandover.Factory slots,
+    Optional<RejoinAction> rejoin,
     ErrorListener errors) {
 
   /** Receives errors that the supervisor handles by retrying, so that their cause is not lost. */
@@ -72,6 +75,7 @@ public record SupervisorContext(
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,
+        Optional.empty(),
         ErrorListener.NONE);
   }
 

@@ -149,7 +149,7 @@ final class SynchronousStandbyManager {
     Cluster cluster = snapshot.observations().cluster();
     boolean solePrimary =
         switch (snapshot.diagnosis().kind()) {
-          case HEALTHY, DEGRADED, COMMITS_STALLED -> true;
+          case HEALTHY, DEGRADED, COMMITS_STALLED, PRIMARY_REJECTING -> true;
           default -> false;
         };
     return solePrimary

@@ -51,35 +51,26 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void recentlyFailedOverClusterStillCounts() {
+  void recoveredClustersDoNotCount() {
     massFailures.update(fleet(clusters(0, 1), 9), at(0));
     massFailures.update(fleet(clusters(1, 2), 9), at(1));
 
-    assertThat(massFailures.update(fleet(clusters(2, 3), 9), at(10))).isPresent();
+    assertThat(massFailures.update(fleet(clusters(2, 3), 9), at(2))).isEmpty();
   }
 
   @Test
-  void failuresOutsideWindowDoNotCount() {
-    massFailures.update(fleet(clusters(0, 1), 9), at(0));
-    massFailures.update(fleet(clusters(1, 2), 9), at(1));
-
-    assertThat(massFailures.update(fleet(clusters(3, 4), 9), at(12))).isEmpty();
-  }
-
-  @Test
-  void staysTrippedWhileAnyClusterFails() {
+  void staysTrippedWhileEnoughClustersFail() {
     massFailures.update(fleet(clusters(3), 9), at(0));
-    for (int second = 1; second < 60; second++) {
-      assertThat(massFailures.update(fleet(clusters(1), 9), at(second))).isPresent();
+    for (int second = 1; second < 90; second++) {
+      assertThat(massFailures.update(fleet(clusters(3), 9), at(second))).isPresent();
     }
   }
 
   @Test
-  void resetsAfterAllClustersStayHealthy() {
+  void resetsWhenTooFewClustersStillFail() {
     massFailures.update(fleet(clusters(3), 9), at(0));
 
-    assertThat(massFailures.update(fleet(List.of(), 9), at(10))).isPresent();
-    assertThat(massFailures.update(fleet(List.of(), 9), at(11))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(1), 9), at(1))).isEmpty();
     assertThat(massFailures.isTripped()).isFalse();
   }
 
@@ -159,19 +150,17 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void predictionIncludesRecentFailures() {
+  void predictionExcludesRecoveredClusters() {
     massFailures.update(fleet(clusters(0, 2), 9), at(0));
 
-    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), at(9)))
-        .contains(new MassFailure(3, 9, Duration.ZERO, WHERE));
-    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), at(11))).isEmpty();
+    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), at(1))).isEmpty();
   }
 
   @Test
   void trippedBreakerIsPredictedToStayTripped() {
     massFailures.update(fleet(clusters(3), 9), at(0));
 
-    assertThat(massFailures.predict(fleet(clusters(3, 4), 9), at(2)))
+    assertThat(massFailures.predict(fleet(clusters(4), 9), at(2)))
         .contains(new MassFailure(4, 9, Duration.ofSeconds(2), WHERE));
   }
 
@@ -272,8 +261,7 @@ class MassFailureDetectorTest {
 
     TestFleet left = new TestFleet().clusters(3, "eu", "us").clusters(2, "us", "ap").lost("eu");
     massFailures.update(left.view(), TestCluster.NOW + 1);
-    assertThat(massFailures.isTripped()).as("the others have just recovered").isTrue();
-    massFailures.update(left.view(), TestCluster.NOW + Duration.ofSeconds(11).toNanos());
+
     assertThat(massFailures.isTripped()).isFalse();
   }
 

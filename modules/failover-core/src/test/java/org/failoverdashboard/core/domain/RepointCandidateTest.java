@@ -266,7 +266,7 @@ class RepointCandidateTest {
             failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, "1\t0/3E7\t"),
             List.of(),
             "diverges from that of beta"),
-        Arguments.of(failedOver().receivesNothing("gamma", 1500, 2), List.of(), "pg_read_file"));
+        Arguments.of(failedOver().receivesNothing("gamma", 1500, 2), List.of(), "REPLICATION"));
   }
 
   @ParameterizedTest

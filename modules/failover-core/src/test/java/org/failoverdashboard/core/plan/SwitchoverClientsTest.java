@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a switchover treats logical consumers and pooled clients. */
 final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover, HookRunner {
+  private PrimaryShutdown shutdown = PrimaryShutdown.NONE;
   private boolean slotLost;
   private long consumerPosition;
 
@@ -37,8 +38,27 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
         .doesNotContain("slots moved");
   }
 
+  @Test
+  void stopsThePrimaryWhileTheTargetStillStreams() throws InterruptedException {
+    shutdown = () -> world.log.add("stop alpha");
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(world.log)
+        .containsSubsequence("catch up beta", "stop alpha", "cut beta", "promote beta");
+  }
+
+  @Test
+  void completesIfThePrimaryCannotBeStopped() throws InterruptedException {
+    shutdown =
+        () -> {
+          throw new NodeOperationException(false, "no route to host");
+        };
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+  }
+
   private FailoverResult switchOver() throws InterruptedException {
-    return switchover().begin(this, () -> world.log.add("resume clients"));
+    return switchover().begin(this, shutdown, () -> world.log.add("resume clients"));
   }
 
   @Override

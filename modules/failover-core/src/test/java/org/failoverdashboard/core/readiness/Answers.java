@@ -20,6 +20,7 @@ import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
 import org.failoverdashboard.core.slots.LogicalSlotState;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
@@ -37,6 +38,7 @@ final class Answers {
   private final Map<String, List<Fact>> facts = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
   private final Map<String, LogicalSlotState> logicalSlots = new LinkedHashMap<>();
+  private List<RejoinFailure> rejoinFailures = List.of();
   private boolean preservesLogicalSlots = true;
   private final Set<String> missing = new TreeSet<>();
   static final UUID OURS = new UUID(0, 1);
@@ -116,6 +118,11 @@ final class Answers {
     return this;
   }
 
+  Answers rejoinFails(String node) {
+    rejoinFailures = List.of(new RejoinFailure(cluster.node(node).id(), "no route to host", false));
+    return this;
+  }
+
   Answers withoutRejoinCommand() {
     deploymentFacts = new DeploymentFacts(false, false, null);
     return this;
@@ -146,6 +153,7 @@ final class Answers {
     Cluster declared = base.observations().cluster();
     return new DecisionSnapshot(
         base.observations()
+            .withRejoinFailures(rejoinFailures)
             .with(
                 declared.with(
                     profile

@@ -414,6 +414,15 @@ class ReadinessTableTest {
             "loss-not-allowed"),
         new Case(it -> it.set("alpha", "data_checksums", "off"), "no-rewind alpha"),
         new Case(it -> it.set("beta", "full_page_writes", "off"), "no-rewind-from beta"),
+        new Case(it -> it.set("beta", "wal_keep_size", "0"), "wal-not-retained"),
+        new Case(
+            it -> it.set("beta", "wal_keep_size", "64").set("beta", "max_wal_size", "1024"),
+            "wal-retention-low"),
+        new Case(it -> it.says("beta", Kind.HBA_ERROR, "line 1", "", ""), "hba-invalid beta"),
+        new Case(it -> it.rejoinFails("beta"), "rejoin-failed beta"),
+        new Case(
+            _ -> new Answers(TestCluster.healthy().joined("delta").stranger("delta", 1000)),
+            "standby-diverged delta"),
         new Case(
             it ->
                 it.silent("beta", Kind.RECEIVER)

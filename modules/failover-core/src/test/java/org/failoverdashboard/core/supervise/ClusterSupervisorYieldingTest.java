@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.ManagerStatus;
@@ -86,6 +87,7 @@ class ClusterSupervisorYieldingTest {
                 Poolers.NONE,
                 HookRunner.NONE,
                 SlotHandover.Factory.NONE,
+                Optional.empty(),
                 SupervisorContext.ErrorListener.NONE));
     supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 

@@ -26,6 +26,7 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A control database in memory, with its lease: one token leads. */
 public final class FakeFailoverRepository implements FailoverRepository, Voters, Leadership {
+  public final Map<NodeId, RejoinFailure> rejoinFailures = new LinkedHashMap<>();
   public final List<String> log = new ArrayList<>();
   public final Map<UUID, RecordedIncident> open = new LinkedHashMap<>();
   final List<InstanceVote> otherVotes = new ArrayList<>();
@@ -241,6 +243,17 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   @Override
   public List<RejoinCandidate> rejoinCandidates() {
     return leftovers;
+  }
+
+  @Override
+  public List<RejoinFailure> rejoinFailures() {
+    return List.copyOf(rejoinFailures.values());
+  }
+
+  @Override
+  public void recordRejoinFailure(NodeId node, @Nullable String cause) {
+    rejoinFailures.compute(
+        node, (_, _) -> cause == null ? null : new RejoinFailure(node, cause, false));
   }
 
   @Override

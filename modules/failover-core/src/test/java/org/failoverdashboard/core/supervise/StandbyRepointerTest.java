@@ -277,7 +277,7 @@ class StandbyRepointerTest {
     assertThat(room.eventTypes()).containsExactly("node.follow_failed");
     assertThat(room.events.getFirst().reason()).contains("gamma does not do it");
     assertThat(room.events.getFirst().reason())
-        .endsWith("check the PostgreSQL log on gamma for the cause");
+        .endsWith("the PostgreSQL log on gamma for the cause");
   }
 
   @Test

@@ -174,6 +174,7 @@ public final class SupervisorFixture
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,
+        Optional.empty(),
         (action, error) -> errors.add(action + ": " + error.getMessage()));
   }
 

@@ -59,6 +59,9 @@ public interface MaintenanceJobService {
   /** Continues a failed job. Completed steps are not repeated. */
   MaintenanceJob resume(String cluster, UUID id, Actor by, @Nullable String reason);
 
+  /** Asks the leader instance to repeat a failed rejoin without waiting for its backoff. */
+  void retryRejoin(String cluster, String node, Actor by, @Nullable String reason);
+
   MaintenanceJob job(String cluster, UUID id);
 
   /** Returns the cluster's 20 newest jobs, newest first. */

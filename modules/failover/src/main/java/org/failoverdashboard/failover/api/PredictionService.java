@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.api;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
@@ -15,6 +16,9 @@ public interface PredictionService {
 
   /** Predicts the decision for each cluster with a node in the region, if the region failed now. */
   List<FailoverPrediction> regionLost(String region);
+
+  /** Predicts the effect of resuming the cluster now. */
+  ResumePreview resume(ClusterId cluster);
 
   /** Returns the current verdict of a cluster, with its details. */
   ClusterAssessment assess(ClusterId cluster);

@@ -47,6 +47,7 @@ import org.failoverdashboard.failover.internal.maintenance.JobContext;
 import org.failoverdashboard.failover.internal.maintenance.JobExecutor;
 import org.failoverdashboard.failover.internal.maintenance.JobStore;
 import org.failoverdashboard.failover.internal.maintenance.NodeInspector;
+import org.failoverdashboard.failover.internal.maintenance.SlotRestorer;
 import org.failoverdashboard.failover.internal.moves.DefaultRegionMoveService;
 import org.failoverdashboard.failover.internal.moves.RegionMoveExecutor;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore;
@@ -101,6 +102,7 @@ public final class FailoverAssembly {
   private final LeaderLease lease;
   private final EventEmitter emitter;
   private final LostTransactionStore lostTransactions;
+  private final Optional<RejoinAction> rejoinAction;
   private final TokenBucket considered;
   private final JdbcFailoverRepository repository;
   private final JdbcVoteStore jdbcVoteStore;
@@ -139,6 +141,7 @@ public final class FailoverAssembly {
     this.lostTransactions =
         new LostTransactionStore(
             given.database(), given.cipher(), given.events(), emitter, Actor.observer(observer));
+    this.rejoinAction = rejoinCommand().map(it -> it.in(given.threads()));
     this.considered = new TokenBucket(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
     this.repository =
         new JdbcFailoverRepository(
@@ -357,6 +360,7 @@ public final class FailoverAssembly {
     return new DeploymentFacts(
         given.rejoinCommand().isPresent(),
         given.rejoinCommand().filter(RejoinCommand::usesApplicationName).isPresent(),
+        rejoinAction.filter(RejoinAction::canStop).isPresent(),
         controlRegion.orElse(null),
         controlRegion
             .flatMap(region -> ControlPlacement.betterRegion(region, instances, primaryRegions()))
@@ -434,6 +438,7 @@ public final class FailoverAssembly {
         clients,
         hooks,
         logicalSlots,
+        rejoinAction,
         errorsOf(cluster));
   }
 
@@ -453,6 +458,7 @@ public final class FailoverAssembly {
     return new JobContext(
         new JobStore(given.database(), given.events(), emitter, lease),
         new NodeInspector(given.connections(), new VirtualThreadExecutor(given.threads())),
+        new SlotRestorer(given.connections(), new SlotNameStore(given.database())),
         given.inventory(),
         given.editor(),
         given.monitors(),
@@ -479,7 +485,7 @@ public final class FailoverAssembly {
   }
 
   private RejoinCoordinator rejoiner() {
-    Optional<RejoinAction> rejoinAction = rejoinCommand().map(it -> it.in(given.threads()));
+
     return new RejoinCoordinator(
         repository,
         given.monitors(),

@@ -10,6 +10,7 @@ import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
@@ -53,6 +54,15 @@ final class FailoverPredictor implements PredictionService {
                 seen.observations().cluster(),
                 true,
                 snapshotFactory.ifPrimaryLost(seen).ifLeading().ifPrimaryDied()));
+  }
+
+  @Override
+  public ResumePreview resume(ClusterId cluster) {
+    return monitors
+        .cluster(cluster)
+        .map(observed ->
+            ResumePreview.of(snapshotFactory.forPrediction(observed), preflight.cached(cluster)))
+        .orElseGet(() -> new ResumePreview(false, "The cluster is not monitored yet."));
   }
 
   @Override

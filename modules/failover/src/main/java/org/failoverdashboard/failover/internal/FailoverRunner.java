@@ -85,6 +85,7 @@ public final class FailoverRunner {
       case DRY_RUN -> supervisorRegistry.dryRunRecords();
       case FENCES -> fenceMonitor.reconcile();
       case SLOTS -> run("maintain replication slots", slotReconciler::reconcile);
+      case SLOTS_OF_NEW_CLUSTERS -> run("maintain replication slots", slotReconciler::reconcileNew);
       case LOST_ROWS -> run("delete expired lost rows", lostTransactions::expireRows);
       case READINESS -> {
         if (ownershipStore.known()) {

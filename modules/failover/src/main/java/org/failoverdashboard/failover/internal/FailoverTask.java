@@ -15,6 +15,7 @@ public enum FailoverTask {
   /** Checks fenced former primaries. */
   FENCES(Duration.ofSeconds(1)),
   SLOTS(Duration.ofSeconds(30)),
+  SLOTS_OF_NEW_CLUSTERS(Duration.ofSeconds(2)),
   LOST_ROWS(Duration.ofMinutes(10)),
   /** Each cluster has its turn every half minute. */
   READINESS(ReadinessMonitor.TURN);

@@ -196,6 +196,13 @@ public final class ClusterDiagnoser {
     if (failure == null || primary.unusableSinceNanos() == null) {
       return of(Kind.UNKNOWN, primary, primary.node().name() + " has not been probed yet");
     }
+    if (failure.kind() == FailureKind.DATA_REPLACED) {
+      return of(
+          Kind.NO_PRIMARY,
+          primary,
+          "%s %s; choose which data to keep: rebuild a standby to keep that of %s, or fail over to discard it"
+              .formatted(primary.node().name(), failure.detail(), primary.node().name()));
+    }
     if (failure.kind() == FailureKind.DATA_MISSING) {
       // No witness is needed: another postmaster has taken the primary's address.
       return of(Kind.PRIMARY_DEAD, primary, primary.node().name() + " " + failure.detail());

@@ -21,6 +21,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
@@ -118,6 +119,9 @@ public final class ClusterMonitor {
         return seen.after(observation);
       }
       ClusterObservations after = verifier.after(seen, observation);
+      if (after.primaryDataReplaced()) {
+        positions.clear();
+      }
       after
           .primary()
           .flatMap(NodeObservations::current)
@@ -153,6 +157,12 @@ public final class ClusterMonitor {
   public void setFormerPrimaries(Set<NodeId> nodes) {
     if (!nodes.equals(known.seen().replaced())) {
       change(seen -> seen.withFormerPrimaries(nodes));
+    }
+  }
+
+  public void setRejoinFailures(List<RejoinFailure> failures) {
+    if (!failures.equals(observations().rejoinFailures())) {
+      change(observations -> observations.withRejoinFailures(failures));
     }
   }
 

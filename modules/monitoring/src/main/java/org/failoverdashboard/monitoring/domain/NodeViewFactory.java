@@ -51,7 +51,10 @@ public final class NodeViewFactory {
         node.region(),
         role(seen),
         judged.state(),
-        judged.detail(),
+        cluster
+            .rejoinFailure(node)
+            .map(cause -> judged.detail() + "; the rejoin failed: " + cause)
+            .orElse(judged.detail()),
         state.map(ServerState::timeline).orElse(null),
         state.map(ServerState::position).orElse(null),
         state.map(ServerState::replayed).orElse(null),

@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * identifier, no earlier timeline and no earlier WAL position.
  *
  * <p>The response of a primary that fails is recorded as {@link FailureKind#DATA_MISSING}. Clients
- * are then not routed to it, and a failover is judged by its last state before the restart.
- * Standbys in maintenance are ignored, which is how an operator accepts an intentional restore.
+ * are then not routed to it, and a failover is judged by its last state before the restart. A
+ * change that looks deliberate is recorded as {@link FailureKind#DATA_REPLACED}, and that last
+ * state is dropped, so that no failover is automatic or counts as lossless. Standbys in maintenance
+ * are ignored, which is how an operator accepts an intentional restore.
  *
  * <p>Not thread-safe; {@link ClusterMonitor} calls it under its lock.
  */
@@ -34,12 +36,18 @@ final class PrimaryVerifier {
 
   private @Nullable Instant rejectedStart;
   private boolean passedPosition;
+  private boolean deliberate;
+
+  /** The last state before a deliberate change, which the observations no longer have. */
+  private @Nullable ServerState beforeChange;
 
   /** Forgets the findings, because another node is now the primary. */
   void reset() {
     unmet = List.of();
     rejectedStart = null;
     passedPosition = false;
+    deliberate = false;
+    beforeChange = null;
   }
 
   /** Returns the observations after a probe of the published primary. */
@@ -48,7 +56,7 @@ final class PrimaryVerifier {
     if (state == null || seen.ledElsewhere() || seen.successor() != null) {
       return seen.after(probe);
     }
-    ServerState before = seen.primary().flatMap(NodeObservations::lastKnown).orElse(null);
+    ServerState before = seen.primary().flatMap(NodeObservations::lastKnown).orElse(beforeChange);
     boolean restarted = before != null && !before.startedAt().equals(state.startedAt());
     String reason =
         rememberedReason(seen, state)
@@ -61,12 +69,29 @@ final class PrimaryVerifier {
       reset();
       return seen.after(probe);
     }
-    var failed =
-        new ProbeResult.Failed(
-            FailureKind.DATA_MISSING, FailureKind.DATA_MISSING.description() + ": " + reason);
-    return (restarted || before == null ? seen : seen.forgetting(probe.node()))
+    deliberate |= looksDeliberate(seen, state);
+    if (deliberate && restarted) {
+      beforeChange = before;
+    }
+    FailureKind kind = deliberate ? FailureKind.DATA_REPLACED : FailureKind.DATA_MISSING;
+    var failed = new ProbeResult.Failed(kind, kind.description() + ": " + reason);
+    boolean forget =
+        (deliberate || !restarted)
+            && seen.primary().flatMap(NodeObservations::lastKnown).isPresent();
+    return (forget ? seen.forgetting(probe.node()) : seen)
         .after(
             new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
+  }
+
+  /** A lost or outdated volume has neither a later major version nor a later timeline. */
+  private static boolean looksDeliberate(ClusterObservations observations, ServerState primary) {
+    return observations.cluster().paused()
+        || observations.primary().orElseThrow().node().maintenance()
+        || standbys(observations)
+            .map(PrimaryVerifier::last)
+            .allMatch(standby ->
+                primary.versionNumber() / 10_000 > standby.versionNumber() / 10_000
+                    || primary.timeline() > standby.timeline());
   }
 
   /**

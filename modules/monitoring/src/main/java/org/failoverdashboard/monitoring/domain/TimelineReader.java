@@ -2,10 +2,12 @@ package org.failoverdashboard.monitoring.domain;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -15,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Reads a server's timeline history in the background when a probe finds a new timeline. Failed
  * reads are retried with backoff.
  *
- * <p>It requires a superuser, or {@code pg_read_server_files} with EXECUTE on {@code pg_read_file}.
- * Otherwise histories and forks stay unknown.
+ * <p>It requires the REPLICATION attribute, or EXECUTE on {@code pg_read_file}. Otherwise histories
+ * and forks stay unknown.
  */
 public final class TimelineReader {
   /** The source of timeline history files. */
@@ -53,6 +55,7 @@ public final class TimelineReader {
   private final Files files;
   private final BiConsumer<String, Runnable> threads;
   private final Time time;
+  private final Set<NodeId> delivered = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, Asked> asked = new ConcurrentHashMap<>();
 
   /**
@@ -74,8 +77,23 @@ public final class TimelineReader {
     asked.put(node.id(), new Asked(timeline, before.failures(), now));
     if (timeline == FIRST_TIMELINE) {
       sink.accept(node, TimelineHistory.parse(timeline, ""));
+      delivered.add(node.id());
     } else {
       threads.accept("history-" + node.name(), () -> read(node, timeline, sink));
+    }
+  }
+
+  /**
+   * Makes the next probe read the history again. A rebuild can change it and keep the timeline ID.
+   */
+  public void invalidate(NodeId node) {
+    asked.remove(node);
+  }
+
+  /** Reads the history again if the observations of the node were discarded. */
+  public void invalidateIfLost(NodeObservations node) {
+    if (node.history() == null && delivered.remove(node.node().id())) {
+      invalidate(node.node().id());
     }
   }
 
@@ -85,6 +103,7 @@ public final class TimelineReader {
       if (history != null) {
         sink.accept(node, history);
         asked.put(node.id(), new Asked(timeline, 0, time.nanoTime()));
+        delivered.add(node.id());
       }
     } catch (NodeException away) {
       asked.computeIfPresent(node.id(), (id, last) -> later(last.failures()));

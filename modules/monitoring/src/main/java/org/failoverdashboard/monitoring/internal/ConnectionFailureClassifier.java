@@ -142,7 +142,14 @@ final class ConnectionFailureClassifier {
   /** Replaces the driver's vague network messages, and keeps the server's own messages. */
   private static String words(FailureKind kind, SQLException failure) {
     return switch (kind) {
-      case TIMED_OUT, REFUSED, BLOCKED, DATA_MISSING, RESET, UNROUTABLE, UNRESOLVED ->
+      case TIMED_OUT,
+          REFUSED,
+          BLOCKED,
+          DATA_MISSING,
+          DATA_REPLACED,
+          RESET,
+          UNROUTABLE,
+          UNRESOLVED ->
           kind.description();
       case UNTRUSTED -> kind.description() + ": " + message(failure);
       case CONNECTION_LOST,

@@ -11,11 +11,15 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
 
 /**
  * Keeps one open connection to each node for administrative statements.
  *
- * <p>Invariant: a connection has one user at a time and is discarded after any failure.
+ * <p>Invariant: a connection has one user at a time. It survives a failed statement, because the
+ * server may have no connection left to replace it. Callers therefore restore the session settings
+ * that they change.
  */
 final class ControlConnections implements NodeConnections {
   private static final class Slot {
@@ -43,7 +47,9 @@ final class ControlConnections implements NodeConnections {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);
     } catch (SQLException | RuntimeException failure) {
-      discard(slot, failure);
+      if (!isReusable(slot.connection, failure)) {
+        discard(slot, failure);
+      }
       throw failure;
     } finally {
       slot.lock.unlock();
@@ -152,6 +158,20 @@ final class ControlConnections implements NodeConnections {
     slot.connection = fresh;
     slot.openedFor = node;
     return fresh;
+  }
+
+  /** The driver closes a connection after a timeout or a network error. */
+  private static boolean isReusable(@Nullable Connection connection, Exception failure) {
+    try {
+      return failure instanceof SQLException
+          && connection != null
+          && !connection.isClosed()
+          && connection.getAutoCommit()
+          && connection.unwrap(BaseConnection.class).getTransactionState() == TransactionState.IDLE;
+    } catch (SQLException broken) {
+      failure.addSuppressed(broken);
+      return false;
+    }
   }
 
   private static void discard(Slot slot, @Nullable Exception cause) {

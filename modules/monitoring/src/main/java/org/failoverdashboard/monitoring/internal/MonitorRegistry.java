@@ -27,6 +27,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -326,10 +327,16 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   private void answered(ClusterMonitor watch, Node node, ServerState state) {
     if (state.timeline() > 0) {
+      if (!state.startedAt().equals(started.getOrDefault(node.id(), state.startedAt()))) {
+        histories.invalidate(node.id());
+      }
+      watch.observations().node(node.id()).ifPresent(histories::invalidateIfLost);
       histories.seenOn(
           node, state.timeline(), (read, history) -> watch.recordHistory(read.id(), history));
       if (watch.observations().cluster().nodes().size() > 1) {
         warmIfRestarted(node, state);
+      } else {
+        started.put(node.id(), state.startedAt());
       }
     }
   }
@@ -381,6 +388,14 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     ClusterMonitor watch = monitors.get(cluster);
     if (watch != null) {
       watch.setFormerPrimaries(nodes);
+    }
+  }
+
+  @Override
+  public void setRejoinFailures(ClusterId cluster, List<RejoinFailure> failures) {
+    ClusterMonitor monitor = monitors.get(cluster);
+    if (monitor != null) {
+      monitor.setRejoinFailures(failures);
     }
   }
 

@@ -1,12 +1,13 @@
 package org.failoverdashboard.monitoring.internal;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
-import java.time.OffsetDateTime;
+import java.time.Instant;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -15,26 +16,29 @@ import org.failoverdashboard.monitoring.domain.TimelineReader;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the history files of servers over their control connections. */
+/**
+ * Reads the history files of servers with {@code pg_read_file}, or else through the replication
+ * protocol.
+ */
 record TimelineHistoryFiles(NodeConnections connections) implements TimelineReader.Files {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
   /** insufficient_privilege: asking again would not help. */
   private static final String FORBIDDEN = "42501";
 
-  private static final String READ =
+  private static final String DESCRIBE =
       """
-      select pg_read_file('pg_wal/' || file.name, 0, 1048576, true),
-             (select modification from pg_ls_waldir() wal where wal.name = file.name)
-      from (select lpad(upper(to_hex(?)), 8, '0') || '.history') as file(name)
+      select has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'execute'),
+             (select modification from pg_ls_waldir() where name = ?)
       """;
+
+  private record FileStatus(boolean readable, @Nullable Instant written) {}
 
   @Override
   public @Nullable TimelineHistory read(Node node, int timeline)
       throws NodeException, InterruptedException {
     try {
-      return connections
-          .with(node, ANSWER, connection -> history(connection, timeline))
+      return history(node, timeline)
           .orElseThrow(() ->
               new NodeException(
                   FailureKind.ERROR, "has no history file for its timeline " + timeline));
@@ -50,19 +54,45 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
    * Returns nothing if the file is missing or empty. A running server does not need it, so it may
    * have been deleted.
    */
-  private static Optional<TimelineHistory> history(Connection connection, int timeline)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(READ)) {
-      statement.setInt(1, timeline);
-      try (ResultSet row = statement.executeQuery()) {
-        row.next();
-        String text = row.getString(1);
-        OffsetDateTime written = row.getObject(2, OffsetDateTime.class);
-        return Optional.ofNullable(text)
-            .map(file -> TimelineHistory.parse(timeline, file))
-            .filter(history -> !history.ended().isEmpty())
-            .map(history -> history.since(written == null ? null : written.toInstant()));
-      }
+  private Optional<TimelineHistory> history(Node node, int timeline) throws SQLException {
+    String name = "%08X.history".formatted(timeline);
+    FileStatus file =
+        connections.with(
+            node,
+            ANSWER,
+            connection ->
+                Sql.one(
+                    connection,
+                    DESCRIBE,
+                    row ->
+                        new FileStatus(row.getBoolean(1), Sql.instantOrNull(row, "modification")),
+                    name));
+    if (file.written() == null) {
+      return Optional.empty();
+    }
+    String text = file.readable() ? readFile(node, name) : readAsStandby(node, timeline);
+    return Optional.of(TimelineHistory.parse(timeline, text).since(file.written()))
+        .filter(history -> !history.ended().isEmpty());
+  }
+
+  private String readFile(Node node, String name) throws SQLException {
+    return connections.with(
+        node,
+        ANSWER,
+        connection ->
+            Sql.one(
+                connection,
+                "select pg_read_file('pg_wal/' || ?, 0, 1048576, false)",
+                row -> row.getString(1),
+                name));
+  }
+
+  private String readAsStandby(Node node, int timeline) throws SQLException {
+    try (Connection connection = connections.openReplicationConnection(node);
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
+      row.next();
+      return row.getString(2);
     }
   }
 }

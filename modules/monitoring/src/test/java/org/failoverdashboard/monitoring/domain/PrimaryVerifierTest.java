@@ -22,6 +22,8 @@ class PrimaryVerifierTest {
   private final PrimaryVerifier verifier = new PrimaryVerifier();
   private ClusterObservations seen = ObservationScenario.healthy("a", "b").seen();
 
+  private int version = 180_000;
+
   private boolean accepts(int start, String identifier, int timeline, String position) {
     Lsn lsn = Lsn.parse(position);
     var state =
@@ -38,7 +40,7 @@ class PrimaryVerifierTest {
             false,
             true,
             identifier,
-            180_000,
+            version,
             Instant.EPOCH,
             Instant.ofEpochSecond(start),
             Duration.ZERO,
@@ -103,5 +105,22 @@ class PrimaryVerifierTest {
             .seen();
     assertThat(accepts(0, "7", 1, "0/F00")).isFalse();
     assertThat(seen.primary().orElseThrow().lastKnown()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "8, 1, 190000, true",
+    "7, 2, 180000, true",
+    "8, 1, 180000, false",
+    "7, 1, 180000, false"
+  })
+  void upgradeOrRestoreNeedsAnOperator(
+      String identifier, int timeline, int newVersion, boolean deliberate) {
+    version = newVersion;
+    for (int probe = 0; probe < 3; probe++) {
+      assertThat(accepts(1, identifier, timeline, "0/F00")).isFalse();
+      assertThat(seen.primaryDataReplaced()).isEqualTo(deliberate);
+      assertThat(seen.primary().orElseThrow().lastKnown().isEmpty()).isEqualTo(deliberate);
+    }
   }
 }

@@ -20,8 +20,7 @@ class ForkedStandbyIT {
   @Test
   void showsWhereStandbyDivergedFromPrimary(@TempDir Path directory) throws IOException {
     try (MonitoredLab watched = new MonitoredLab(directory, true)) {
-      watched.lab.grantHistoryFiles();
-      watched.restartMonitoring();
+
       LabNode forked = watched.lab.nodes().get(2);
       watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
       watched.execute(forked, "select pg_promote()");

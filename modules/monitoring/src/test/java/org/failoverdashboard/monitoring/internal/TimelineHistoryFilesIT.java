@@ -11,18 +11,22 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a real server that was promoted. */
 class TimelineHistoryFilesIT {
   /** Read as "no ancestors" it would compete with every other history. */
-  @Test
-  void historyIsUnknownWithoutFile(@TempDir Path directory)
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void historyIsUnknownWithoutFile(boolean mayReadFiles, @TempDir Path directory)
       throws IOException, NodeException, InterruptedException {
     try (MonitoredLab watched = new MonitoredLab(directory, false)) {
-      watched.lab.grantHistoryFiles();
-      watched.restartMonitoring();
+      if (mayReadFiles) {
+        watched.lab.grantHistoryFiles();
+        watched.restartMonitoring();
+      }
       LabNode promoted = watched.standby();
       Node node = watched.inventory.cluster().nodes().get(1);
       watched.execute(promoted, "select pg_promote()");

@@ -94,7 +94,8 @@ final class InventoryDocumentValidator {
                     .applyTo(Policy.DEFAULT)
                     .with(PolicyField.SYNCHRONOUS_GOAL, it.policy().synchronousGoal())
                     .with(PolicyField.ON_NO_STANDBY, it.policy().onNoStandby())
-                    .with(PolicyField.PRESERVE_LOGICAL_SLOTS, it.policy().preserveLogicalSlots()))
+                    .with(PolicyField.PRESERVE_LOGICAL_SLOTS, it.policy().preserveLogicalSlots())
+                    .with(PolicyField.WAL_RETENTION_BYTES, it.policy().walRetentionBytes()))
             .orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         name,

@@ -43,7 +43,7 @@ class LastStandbyIT {
 
   @Test
   void scenario9_standbysOnDifferentTimelinesStopAFailoverAndTheForkIsShown(FaultLab lab) {
-    lab.cluster.grantHistoryFiles();
+
     LabNode primary = lab.primary();
     LabNode forked = lab.standbys().getFirst();
     lab.clusterPaused(true);

@@ -224,6 +224,41 @@ class RollingRestartIT extends DedicatedLab {
     lab.awaitWrite();
   }
 
+  @Test
+  void invalidHbaLineBlocksTheRestart() throws IOException {
+    Path file = Path.of(FaultLab.text(lab.primary(), "show hba_file"));
+    String valid = Files.readString(file);
+    try {
+      Files.writeString(file, valid + "\nhostssl app app 192.0.2.1/32 trust\n");
+      assertThat(service().plan(CLUSTER, ALL).blockers()).isEmpty();
+      Files.writeString(file, valid + "\nhost app app app.test/32 trust\n");
+      assertThat(service().plan(CLUSTER, ALL).blockers())
+          .singleElement()
+          .asString()
+          .contains("pg_hba.conf", "app.test/32");
+    } finally {
+      Files.writeString(file, valid);
+    }
+  }
+
+  @Test
+  void rebuildWorksDuringAPauseAndRestoresTheSlot() {
+    LabNode standby = lab.standbys().getFirst();
+    lab.clusterPaused(true);
+    lab.execute(lab.primary(), "select pg_create_physical_replication_slot('lost', true)");
+    lab.room.execute(
+        "insert into node_slot (node_id, slot_name) select id, 'lost' from node where name = ?",
+        standby.name());
+    try {
+      awaitEnd(start(JobRequest.rebuild(standby.name(), "test")), JobState.COMPLETED);
+      assertThat(FaultLab.text(standby, "show primary_slot_name")).isEqualTo("lost");
+    } finally {
+      lab.execute(standby, "alter system reset primary_slot_name", "select pg_reload_conf()");
+      lab.room.execute("delete from node_slot");
+      lab.clusterPaused(false);
+    }
+  }
+
   /** Writes on one connection throughout the job. Any client error fails the test. */
   private MaintenanceJob runBehindPooler(JobRequest request) throws Exception {
     try (LabPgBouncer pooler =

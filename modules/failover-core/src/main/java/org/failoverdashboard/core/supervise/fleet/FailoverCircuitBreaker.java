@@ -119,7 +119,7 @@ public final class FailoverCircuitBreaker {
     if (storm.isEmpty() && told) {
       told = false;
       String reason =
-          "all clusters have recovered, or a region failure explains the remaining failures";
+          "enough clusters have recovered, or a region failure explains the remaining failures";
       emitter.writeFleetEvent("fleet.storm_brake_ended", observer, reason, Map.of());
     } else if (storm.isPresent() && !told && leadership.leading()) {
       told = true;

@@ -15,6 +15,7 @@ import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.PrimaryShutdown;
 import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -96,6 +97,8 @@ public final class OperationRunner {
     }
     Cluster cluster = seen.observations().cluster();
     Node target = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    PrimaryShutdown shutdown =
+        CleanShutdown.prepare(supervisorContext, seen.observations(), target, readiness);
     SlotHandover slots;
     try {
       slots =
@@ -134,7 +137,7 @@ public final class OperationRunner {
       state.switchOver(
           claim,
           state.openRequestedIncident(ordered, decision, claim),
-          switchover -> switchover.begin(slots, resumePoolers));
+          switchover -> switchover.begin(slots, shutdown, resumePoolers));
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);
       // The operation stays pending, and is retried until it expires.

@@ -4,6 +4,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds a former primary as a standby, on its host. */
@@ -19,6 +20,20 @@ public interface RejoinAction {
     public Result(boolean succeeded, String output) {
       this(succeeded, output, false);
     }
+
+    /** Returns why the command failed, on one line and without a final period. */
+    public String cause() {
+      if (outdated) {
+        return "rejoin.sh on the host is too old. Install the current version";
+      }
+      String line =
+          output
+              .lines()
+              .filter(it -> !it.isBlank())
+              .reduce((_, last) -> last)
+              .orElse("the command printed no error");
+      return line.strip().replaceAll("^rejoin: |\\p{Cntrl}|\\.$", "");
+    }
   }
 
   /**
@@ -27,6 +42,8 @@ public interface RejoinAction {
    * @param applicationName the name that the standby must stream with
    * @param incident the incident that replaced the node, or null
    * @param mustSave whether the node may hold acknowledged commits that the primary lacks
+   * @param unfenced whether the node may be accepting writes, and must be stopped even if it cannot
+   *     rejoin
    */
   record Request(
       Cluster cluster,
@@ -34,7 +51,18 @@ public interface RejoinAction {
       Node primary,
       String applicationName,
       @Nullable UUID incident,
-      boolean mustSave) {}
+      boolean mustSave,
+      boolean unfenced) {
+    public Request(
+        Cluster cluster,
+        Node node,
+        Node primary,
+        String applicationName,
+        @Nullable UUID incident,
+        boolean mustSave) {
+      this(cluster, node, primary, applicationName, incident, mustSave, false);
+    }
+  }
 
   /**
    * Starts the rejoin without blocking.
@@ -42,4 +70,25 @@ public interface RejoinAction {
    * @param ended called once, from any thread
    */
   void begin(Request request, Consumer<Result> ended);
+
+  /** Whether {@link #stopForSwitchover} is available. */
+  default boolean canStop() {
+    return false;
+  }
+
+  /**
+   * Starts a clean shutdown of a quiesced primary, without blocking. The host starts the server
+   * again unless the target is promoted soon.
+   *
+   * <p>A user's script may ignore the request to only stop, and rejoin the node. The target must
+   * therefore hold every commit already.
+   */
+  default void stopForSwitchover(Request request, Consumer<Result> ended) {
+    ended.accept(new Result(false, "the rejoin command cannot stop a server"));
+  }
+
+  /** Whether the command of {@link #stopForSwitchover} is still running. */
+  default boolean isStopping(NodeId node) {
+    return false;
+  }
 }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.domain.RepointCandidate;
@@ -24,10 +23,8 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -46,10 +43,8 @@ import org.jspecify.annotations.Nullable;
  * changed. A failover skips a node until its running command has started it as a standby.
  */
 public final class RejoinCoordinator {
-  /** Lets the first writes on the new primary finish before a base backup competes with them. */
-  private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
-
-  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+  /** A command that outlasts a TCP connection timeout is past its previous failure. */
+  private static final Duration MAKING_PROGRESS = Duration.ofMinutes(3);
 
   /**
    * A node that must be rebuilt as a standby.
@@ -59,6 +54,7 @@ public final class RejoinCoordinator {
    * @param why an additional reason; may be empty
    * @param onlyCopy whether it may hold rows that no other node has
    * @param mustSave whether the command must save the diverged WAL first
+   * @param unfenced whether it may be accepting writes
    */
   private record Stranded(
       Cluster cluster,
@@ -68,36 +64,8 @@ public final class RejoinCoordinator {
       @Nullable UUID incident,
       String why,
       boolean onlyCopy,
-      boolean mustSave) {}
-
-  /**
-   * @param count the attempts so far
-   * @param sinceNanos the start of the retry delay; the command and the replay may take hours
-   * @param last null before the first
-   * @param comesBack whether the node was seen starting or replaying since
-   */
-  private record Attempts(long count, long sinceNanos, @Nullable Attempt last, boolean comesBack) {
-    Duration pause() {
-      return count == 0 ? INITIAL_DELAY : RETRY.delay(count);
-    }
-
-    Attempts next(Attempt attempt) {
-      return new Attempts(count + 1, attempt.begunNanos(), attempt, false);
-    }
-
-    Attempts ended(long nowNanos) {
-      return new Attempts(count, nowNanos, last, comesBack);
-    }
-
-    Attempts comingBack(long nowNanos) {
-      return new Attempts(count, nowNanos, last, true);
-    }
-  }
-
-  /**
-   * @param primary whose standby the node was to become
-   */
-  private record Attempt(long begunNanos, NodeId primary) {}
+      boolean mustSave,
+      boolean unfenced) {}
 
   private final FailoverRepository failoverRepository;
   private final MonitoringService monitors;
@@ -107,7 +75,8 @@ public final class RejoinCoordinator {
   private final Optional<RejoinAction> rejoinAction;
   private final EventEmitter emitter;
   private final Time time;
-  private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
+  private final RejoinFailures failures;
+  private final Map<NodeId, RejoinSchedule> schedules = new ConcurrentHashMap<>();
 
   /** The start time of each running command, until its node streams. */
   private final Map<NodeId, Long> running = new ConcurrentHashMap<>();
@@ -132,6 +101,7 @@ public final class RejoinCoordinator {
     this.rejoinAction = rejoinAction;
     this.emitter = emitter;
     this.time = time;
+    this.failures = new RejoinFailures(failoverRepository);
   }
 
   /**
@@ -139,15 +109,22 @@ public final class RejoinCoordinator {
    * instance acts.
    */
   public void reconcile() throws FailoverLogException {
+    failures.refresh();
     List<ClusterObservations> seen =
         monitors.all().stream().map(ClusterObserved::observations).toList();
     List<RejoinCandidate> leftovers = failoverRepository.rejoinCandidates();
     seen.forEach(
         cluster -> monitors.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
+    seen.forEach(it -> monitors.setRejoinFailures(it.cluster().id(), failures.of(it.cluster())));
     if (!leadership.leading()) {
       return;
     }
     seen.forEach(this::settle);
+    running.forEach((node, startNanos) -> {
+      if (time.nanoTime() - startNanos > MAKING_PROGRESS.toNanos()) {
+        failures.clear(node);
+      }
+    });
     for (RejoinCandidate rejoinCandidate : leftovers) {
       Optional<ClusterObservations> cluster =
           seen.stream().filter(it -> isOf(rejoinCandidate, it.cluster())).findFirst();
@@ -178,7 +155,10 @@ public final class RejoinCoordinator {
       if (primary != null && (node == primary || streams(node, primary))) {
         snapshotFactory.rejoinEnded(node.node().id());
         running.remove(node.node().id());
-        attempts.remove(node.node().id());
+        schedules.remove(node.node().id());
+        failures.clear(node.node().id());
+      } else {
+        Optional.ofNullable(schedules.get(node.node().id())).ifPresent(it -> it.observe(node));
       }
     }
   }
@@ -197,9 +177,11 @@ public final class RejoinCoordinator {
     if (old == null || primary == null || isOfAnotherDatabase(old, primary)) {
       return;
     }
-    if (SuccessorDetector.rejectsProbes(old)
-        && !old.node().maintenance()
-        && !cluster.sends(primary, old)) {
+    boolean unfenced =
+        SuccessorDetector.rejectsProbes(old)
+            && !old.node().maintenance()
+            && !cluster.sends(primary, old);
+    if (unfenced) {
       // An instance that started later does not know the node's former role.
       snapshotFactory.notFenced(old.node().id(), old.failure().orElseThrow().kind().description());
     }
@@ -213,8 +195,15 @@ public final class RejoinCoordinator {
     }
     boolean mayBeTouched = mayBeTouched(cluster.cluster(), old) && primary.acceptsWrites();
     boolean onlyCopy = rejoinCandidate.failover() == null;
-    boolean settled = onlyCopy ? wasReported(old, primary) : isComingBack(old, primary);
-    if (mayBeTouched && !settled && due(old.node(), primary.node())) {
+    // A node with the only copy is reported once, because an operator may keep it as it is.
+    boolean settled =
+        Optional.ofNullable(schedules.get(old.node().id()))
+            .filter(it ->
+                onlyCopy
+                    ? it.wasAttemptedFor(primary)
+                    : it.isRecovering(old, primary, time.nanoTime()))
+            .isPresent();
+    if (mayBeTouched && !settled && due(old, primary)) {
       start(
           new Stranded(
               cluster.cluster(),
@@ -224,50 +213,9 @@ public final class RejoinCoordinator {
               rejoinCandidate.incident(),
               "",
               onlyCopy,
-              !rejoinCandidate.lossless()));
+              unfenced || !rejoinCandidate.lossless(),
+              unfenced));
     }
-  }
-
-  /** Reports only once, because an operator may keep the node as it is. */
-  private boolean wasReported(NodeObservations node, NodeObservations primary) {
-    return lastTowards(primary, attempts.get(node.node().id())).isPresent();
-  }
-
-  private static Optional<Attempt> lastTowards(NodeObservations primary, @Nullable Attempts made) {
-    return Optional.ofNullable(made)
-        .map(Attempts::last)
-        .filter(last -> last.primary().equals(primary.node().id()));
-  }
-
-  /**
-   * Returns whether the last attempt started the node as a standby that is still recovering
-   * (PostgreSQL manual, 26.4.3). A retry would restart the copy indefinitely. A timeout does not
-   * change this result; a refused connection or a new primary does.
-   */
-  private boolean isComingBack(NodeObservations node, NodeObservations primary) {
-    Attempts made = attempts.get(node.node().id());
-    Attempt last = lastTowards(primary, made).orElse(null);
-    if (made == null || last == null) {
-      return false;
-    }
-    FailureKind failure = node.failure().map(ProbeResult.Failed::kind).orElse(null);
-    boolean replays =
-        SnapshotFactory.startedAsStandbySince(node, last.begunNanos()) && !isAtTheEndOfItsWal(node);
-    boolean starts =
-        failure == FailureKind.STARTING_UP || failure == FailureKind.STARTING_OR_STOPPING;
-    if (starts || replays) {
-      attempts.computeIfPresent(node.node().id(), (_, it) -> it.comingBack(time.nanoTime()));
-      return true;
-    }
-    boolean unheard =
-        failure != null
-            && failure != FailureKind.BLOCKED
-            && failure.meaning() != FailureKind.Meaning.DEAD_AT_ONCE;
-    return made.comesBack() && unheard;
-  }
-
-  private static boolean isAtTheEndOfItsWal(NodeObservations standby) {
-    return standby.current().map(ServerState::recovery).filter(it -> !it.complete()).isEmpty();
   }
 
   /** Its address leads to another cluster's server by now. */
@@ -295,17 +243,18 @@ public final class RejoinCoordinator {
     if (!lost.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()))) {
       // The standby repointer reports this case. Start the initial delay now: a returning
       // former primary provides evidence only briefly before it is rebuilt too.
-      attempts.putIfAbsent(node.id(), noAttempts());
+      schedule(node);
       return;
     }
-    if (!due(node, lost.primary().node())) {
+    if (!due(lost.standby(), lost.primary())) {
       return;
     }
     try {
       failoverRepository.intendFollow(cluster, node, leadership.token());
       String why = lost.obstacle(ambiguous).map(": "::concat).orElse("");
       String name = StandbyNameResolver.of(lost.standby(), lost.cluster());
-      start(new Stranded(cluster, node, lost.primary().node(), name, null, why, false, false));
+      start(
+          new Stranded(cluster, node, lost.primary().node(), name, null, why, false, false, false));
     } catch (FailoverLogException changed) {
       if (changed.kind() == FailoverLogException.Kind.UNAVAILABLE) {
         throw changed;
@@ -343,21 +292,20 @@ public final class RejoinCoordinator {
     write(rejoinCandidate.incident(), cluster, node, OpenIncident.type(phase), reason);
   }
 
-  private boolean due(Node node, Node primary) {
-    if (running.containsKey(node.id())) {
-      return false;
-    }
-    Attempts before = attempts.putIfAbsent(node.id(), noAttempts());
-    long now = time.nanoTime();
-    if (before == null || now - before.sinceNanos() < before.pause().toNanos()) {
-      return false;
-    }
-    attempts.put(node.id(), before.next(new Attempt(now, primary.id())));
-    return true;
+  private boolean due(NodeObservations node, NodeObservations primary) {
+    NodeId id = node.node().id();
+    RejoinSchedule schedule = schedule(node.node());
+    return !running.containsKey(id)
+        && rejoinAction.filter(action -> action.isStopping(id)).isEmpty()
+        && schedule.startIfDue(
+            node,
+            primary,
+            rejoinAction.isPresent() && failures.isRetryRequested(id),
+            time.nanoTime());
   }
 
-  private Attempts noAttempts() {
-    return new Attempts(0, time.nanoTime(), null, false);
+  private RejoinSchedule schedule(Node node) {
+    return schedules.computeIfAbsent(node.id(), _ -> new RejoinSchedule(time.nanoTime()));
   }
 
   private void start(Stranded stranded) {
@@ -405,7 +353,8 @@ public final class RejoinCoordinator {
                 stranded.primary(),
                 stranded.applicationName(),
                 stranded.incident(),
-                stranded.mustSave()),
+                stranded.mustSave(),
+                stranded.unfenced()),
             result -> ended(stranded, begun, result));
   }
 
@@ -414,7 +363,8 @@ public final class RejoinCoordinator {
     Node node = stranded.node();
     if (Long.valueOf(begun).equals(running.get(node.id()))) {
       snapshotFactory.rejoinEnded(node.id());
-      attempts.computeIfPresent(node.id(), (id, made) -> made.ended(time.nanoTime()));
+      schedule(node).ended(result.succeeded(), time.nanoTime());
+      failures.report(node.id(), result);
       running.remove(node.id(), begun);
     } else if (!result.succeeded()) {
       return;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
@@ -89,6 +90,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
             Poolers.NONE,
             HookRunner.NONE,
             SlotHandover.Factory.NONE,
+            Optional.empty(),
             SupervisorContext.ErrorListener.NONE);
     return room.supervisor(supervisorContext);
   }

@@ -289,6 +289,7 @@ class OperationRunnerTest {
     assertThat(room.servers.log)
         .containsExactly("await 'ANY 1 (*)' instead of 'ANY 1 (alpha, beta, gamma)' alpha");
     assertThat(room.records.log).isEmpty();
+    assertThat(room.eventTypes()).containsExactly("cluster.commit_alone_started");
   }
 
   /** A person has to set it again, and nobody can read it any more. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -160,6 +161,7 @@ abstract class TwoClusters implements ManagerClient {
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,
+        Optional.empty(),
         SupervisorContext.ErrorListener.NONE);
   }
 

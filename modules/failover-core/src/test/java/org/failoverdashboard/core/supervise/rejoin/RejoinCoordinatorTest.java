@@ -22,6 +22,7 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class RejoinCoordinatorTest {
   private final SnapshotFactory snapshotFactory = room.situation();
   private final List<String> begun = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
+  private final List<Boolean> unfenced = new ArrayList<>();
   private final List<Boolean> mustSave = new ArrayList<>();
   private final List<Consumer<RejoinAction.Result>> ends = new ArrayList<>();
   private final RejoinCoordinator rejoinCoordinator = rejoiner(Optional.of(this::begin));
@@ -45,6 +47,7 @@ class RejoinCoordinatorTest {
     begun.add(request.node().name() + " follows " + request.primary().name());
     names.add(request.applicationName());
     mustSave.add(request.mustSave());
+    unfenced.add(request.unfenced());
     ends.add(ended);
   }
 
@@ -257,8 +260,11 @@ class RejoinCoordinatorTest {
     assertThat(begun).isEmpty();
   }
 
-  @Test
-  void retriesSequentiallyWithBackoff() throws FailoverLogException {
+  @ParameterizedTest
+  @CsvSource({"'', 300", "alpha, 15"})
+  void retriesSequentiallyWithBackoff(String awaitedStandby, int maxSeconds)
+      throws FailoverLogException {
+    room.seen.synchronous(awaitedStandby).writes("beta", 1100, 2);
     leftOver(false);
     tendFromTheStart();
     room.advance(Duration.ofHours(1));
@@ -266,7 +272,8 @@ class RejoinCoordinatorTest {
     assertThat(begun).as("one at a time").hasSize(1);
 
     endLast(false);
-    for (int seconds : new int[] {5, 10, 20, 40, 80, 160, 300, 300}) {
+    for (int doublings = 0; doublings < 8; doublings++) {
+      int seconds = Math.min(5 << doublings, maxSeconds);
       int before = begun.size();
       room.advance(Duration.ofSeconds(seconds).minusNanos(1));
       rejoinCoordinator.reconcile();
@@ -618,6 +625,57 @@ class RejoinCoordinatorTest {
     tendFromTheStart();
 
     assertThat(begun).containsExactly("gamma follows beta");
+  }
+
+  @Test
+  void retriesAtOnceWhenTheHostIsBack() throws FailoverLogException {
+    failWhileHostIsDown();
+    room.seen = failedOver().refuses("alpha");
+    rejoinCoordinator.reconcile();
+    assertThat(begun).hasSize(2);
+
+    endLast(false);
+    rejoinCoordinator.reconcile();
+    assertThat(begun).as("the backoff applies again").hasSize(2);
+  }
+
+  @Test
+  void stopsAFormerPrimaryThatBootsAndRejectsTheLogin() throws FailoverLogException {
+    failWhileHostIsDown();
+    room.seen = failedOver().fails("alpha", FailureKind.STARTING_UP);
+    rejoinCoordinator.reconcile();
+    room.seen = failedOver().fails("alpha", FailureKind.AUTHENTICATION);
+    rejoinCoordinator.reconcile();
+
+    assertThat(unfenced).containsExactly(false, true);
+  }
+
+  @Test
+  void storesTheCauseAndRetriesOnceOnRequest() throws FailoverLogException {
+    NodeId node = room.seen.node("alpha").id();
+    failWhileHostIsDown();
+    assertThat(room.records.rejoinFailures())
+        .containsExactly(new RejoinFailure(node, "no route to host", false));
+
+    room.records.rejoinFailures.put(node, new RejoinFailure(node, "no route to host", true));
+    rejoinCoordinator.reconcile();
+    endLast(false);
+    rejoinCoordinator.reconcile();
+    assertThat(begun).hasSize(2);
+
+    room.seen = failedOver().streams("alpha", 1100, 2, "beta");
+    tendFromTheStart();
+    assertThat(room.records.rejoinFailures()).isEmpty();
+  }
+
+  private void failWhileHostIsDown() throws FailoverLogException {
+    room.seen = failedOver().fails("alpha", FailureKind.TIMED_OUT);
+    leftOver(false);
+    tendFromTheStart();
+    ends.getLast()
+        .accept(new RejoinAction.Result(false, "connecting\nrejoin: no route to host.\n"));
+    rejoinCoordinator.reconcile();
+    assertThat(begun).hasSize(1);
   }
 
   private static TestCluster wentOn() {

@@ -200,9 +200,7 @@ final class CommandStep {
               + " is too old for a rebuild. Nothing was changed. Install the current version.");
     }
     if (!result.succeeded()) {
-      String output = Objects.requireNonNull(run.step().output());
-      throw new StepException(
-          "The rejoin command did not complete: " + output.substring(output.lastIndexOf('\n') + 1));
+      throw new StepException("The rejoin command did not complete: " + result.cause() + ".");
     }
   }
 
@@ -309,8 +307,16 @@ final class CommandStep {
       throw new StepException(
           name + " started as a primary. Check that the command keeps standby.signal.");
     }
+    if (action == StepAction.REBUILD) {
+      context
+          .slots()
+          .restore(node.node(), run.observe().observations().primary().orElseThrow().node());
+    }
     if (!MaintenanceRules.isDelayed(node)) {
       run.awaitCatchUp(timeout(), it -> it.name().equals(name));
+    }
+    if (action == StepAction.REBUILD) {
+      context.rebuilt(cluster, node.node());
     }
   }
 

@@ -33,6 +33,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requests for maintenance jobs. */
@@ -82,6 +83,9 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   private UUID insert(ClusterObservations seen, JobRequest request, IdempotentRequest sender) {
     List<JobStep> steps = stepsOf(planNew(seen, request));
+    if (seen.primaryDataReplaced()) {
+      context.holdUntilRebuilt(seen, sender.by());
+    }
     String primary = seen.primary().orElseThrow().node().name();
     UUID id = context.emitter().newId();
     DomainEvent event =
@@ -161,6 +165,34 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
       throw conflict(BUSY);
     }
     return job(cluster, id);
+  }
+
+  @Override
+  public void retryRejoin(String cluster, String name, Actor by, @Nullable String reason) {
+    ClusterObservations observations = observe(cluster);
+    Node node =
+        observations
+            .cluster()
+            .node(name)
+            .orElseThrow(() -> new NotInInventoryException(cluster + " has no node " + name + "."));
+    DomainEvent event =
+        context
+            .emitter()
+            .event(
+                cluster,
+                "node.rejoin_requested",
+                by,
+                ReasonValidator.required(reason),
+                Map.of("node", name));
+    if (observations.cluster().paused()) {
+      throw conflict("The cluster is paused. Resume it first.");
+    }
+    if (node.maintenance()) {
+      throw conflict(name + " is in maintenance. End the maintenance first.");
+    }
+    if (!unchecked(() -> store.requestRejoin(node.id(), event))) {
+      throw conflict(name + " has no failed rejoin to retry. To replace its data, rebuild it.");
+    }
   }
 
   @Override

@@ -16,14 +16,17 @@ import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * The dependencies of maintenance jobs.
@@ -34,6 +37,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 public record JobContext(
     JobStore store,
     NodeInspector inspector,
+    SlotRestorer slots,
     Inventory inventory,
     BiConsumer<InventoryEdit, Actor> editor,
     MonitoringService monitoring,
@@ -46,6 +50,8 @@ public record JobContext(
     Leadership leadership,
     EventEmitter emitter,
     Time time) {
+
+  private static final Actor AWAITING_REBUILD = Actor.rule("awaiting-rebuild");
 
   ClusterObserved observe(ClusterId cluster) {
     return monitoring
@@ -64,6 +70,35 @@ public record JobContext(
                 new InventoryEdit.Maintenance(
                     cluster.name(), node.name(), false, "the job has released " + node.name()),
                 MaintenanceJob.ACTOR));
+  }
+
+  /**
+   * Accepts the data of an upgraded or restored primary, by putting its standbys in maintenance.
+   */
+  void holdUntilRebuilt(ClusterObservations observations, Actor by) {
+    for (NodeObservations standby : observations.others()) {
+      if (!standby.node().maintenance()) {
+        editor.accept(
+            new InventoryEdit.Maintenance(
+                observations.cluster().name(),
+                standby.node().name(),
+                true,
+                by.name() + " kept the data of the primary, so this node needs a rebuild"),
+            AWAITING_REBUILD);
+      }
+    }
+  }
+
+  static boolean awaitsRebuild(Node node) {
+    return node.maintainedBy() != null && node.maintainedBy().by().equals(AWAITING_REBUILD);
+  }
+
+  void rebuilt(String cluster, Node node) {
+    if (awaitsRebuild(node)) {
+      editor.accept(
+          new InventoryEdit.Maintenance(cluster, node.name(), false, node.name() + " was rebuilt"),
+          AWAITING_REBUILD);
+    }
   }
 
   DomainEvent event(String cluster, String type, UUID job, JobKind kind, Actor by, String reason) {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.domain.MaintenanceRules;
@@ -62,7 +63,7 @@ final class JobPlanner {
     if (kind == JobKind.REBUILD && context.rejoin().isEmpty()) {
       return Optional.of(NO_REJOIN);
     }
-    if (cluster.paused()) {
+    if (cluster.paused() && kind != JobKind.REBUILD) {
       return Optional.of("The cluster is paused. Resume it first.");
     }
     if (seen.others().stream().anyMatch(NodeObservations::acceptsWrites)) {
@@ -70,6 +71,7 @@ final class JobPlanner {
           "A node other than the primary accepts writes. Save any rows that exist only there, and stop it.");
     }
     return seen.primary().filter(NodeObservations::acceptsWrites).isPresent()
+            || (kind == JobKind.REBUILD && seen.primaryDataReplaced())
         ? Optional.empty()
         : Optional.of("The primary does not accept writes. Restore it or fail over first.");
   }
@@ -125,11 +127,23 @@ final class JobPlanner {
       return;
     }
     steps.add(StepAction.REBUILD.on(name));
-    warnings.add("Any data on " + name + " is replaced with a copy of the primary.");
+    Node primary = seen.primary().orElseThrow().node();
+    String size =
+        context
+            .inspector()
+            .dataSize(primary)
+            .map(bytes -> " (" + UnitFormat.bytes(bytes) + ")")
+            .orElse("");
+    warnings.add("Any data on " + name + " is replaced with a copy of the primary" + size + ".");
+    if (seen.primaryDataReplaced()) {
+      warnings.add(
+          "This accepts the upgraded or restored data of %s, and routes clients to it. Check that data first. Each standby stays in maintenance until you rebuild it."
+              .formatted(primary.name()));
+    }
     if (seen.fork(node).isPresent() || seen.replaced().contains(node.node().id())) {
       warnings.add(name + " may hold rows that the primary lacks. Save them first.");
     }
-    if (node.node().maintenance()) {
+    if (node.node().maintenance() && !JobContext.awaitsRebuild(node.node())) {
       warnings.add(name + " stays in maintenance afterwards.");
     }
     checkQuorum(node);

@@ -174,7 +174,7 @@ final class JobRun {
       if (step().state() != StepState.VERIFYING || passed(start, Duration.ofSeconds(10))) {
         requireNotCanceled();
       }
-      if (seen.observations().cluster().paused()) {
+      if (seen.observations().cluster().paused() && step().action() != StepAction.REBUILD) {
         throw new StepException("The cluster was paused. Resume it, then resume the job.");
       }
       if (passed(start, timeout)) {
@@ -214,6 +214,10 @@ final class JobRun {
   /** Returns why no step can start now. */
   Optional<String> blocker(ClusterObservations seen) throws SQLException {
     requireNotCanceled();
+    if (seen.primaryDataReplaced()) {
+      return Optional.of(
+          "The data of the primary has not been accepted. Put all standbys in maintenance.");
+    }
     return context.snapshots().isActing(stored.cluster())
             || context.store().hasActiveOperation(stored.cluster())
         ? Optional.of("Another operation is running.")

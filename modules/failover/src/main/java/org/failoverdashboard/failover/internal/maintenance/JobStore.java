@@ -25,6 +25,7 @@ import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.failover.internal.repository.ControlSql.IdempotentRequest;
 import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Stores maintenance jobs. Each change commits together with its events. */
@@ -121,6 +122,14 @@ public final class JobStore {
         where id = ? and state in ('RUNNING', 'FAILED')
         """,
         id);
+  }
+
+  /** Returns false unless the node's last rejoin failed. */
+  boolean requestRejoin(NodeId node, DomainEvent event) throws SQLException {
+    return change(
+        List.of(event),
+        "update rejoin_failure set retry_requested = true where node_id = ?",
+        node.value());
   }
 
   boolean resume(StoredJob failed, JobProgress progress, DomainEvent event) throws SQLException {

@@ -19,6 +19,7 @@ import org.failoverdashboard.failover.api.MaintenanceJob.CopyProgress;
 import org.failoverdashboard.failover.api.NodeVersion;
 import org.failoverdashboard.failover.api.NodeVersion.PendingSetting;
 import org.failoverdashboard.failover.domain.RestartOrder.Limit;
+import org.failoverdashboard.failover.internal.servers.DataSize;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -141,7 +142,8 @@ public final class NodeInspector {
             }
           }
         });
-    String error = files.errors().values().stream().findFirst().orElse(null);
+    Optional<String> hbaError = hbaError(connection);
+    String error = files.errors().values().stream().findFirst().or(() -> hbaError).orElse(null);
     return Sql.one(
         connection,
         "select split_part(current_setting('server_version'), ' ', 1), pg_postmaster_start_time() as started",
@@ -150,6 +152,21 @@ public final class NodeInspector {
                 new NodeVersion(
                     node, row.getString(1), Sql.instant(row, "started"), pending, error),
                 limits));
+  }
+
+  /** The readiness checks report a missing privilege. An unreadable file has the same SQLSTATE. */
+  private static Optional<String> hbaError(Connection connection) throws SQLException {
+    if (!Sql.one(
+        connection,
+        "select has_table_privilege('pg_hba_file_rules', 'select') and has_function_privilege('pg_hba_file_rules()', 'execute')",
+        row -> row.getBoolean(1))) {
+      return Optional.empty();
+    }
+    return Sql.list(connection, FileSettingsSql.HBA_ERRORS, row -> row.getString(1)).stream()
+        .findFirst()
+        .map(
+            "PostgreSQL would not start because of an error in pg_hba.conf (%s). Correct the file."
+                ::formatted);
   }
 
   private static FileSettings readFiles(Connection connection) throws SQLException {
@@ -176,6 +193,11 @@ public final class NodeInspector {
       }
       return new FileSettings(false, values, errors);
     }
+  }
+
+  /** Returns the size of a full copy of the primary, if it can be read. */
+  Optional<Long> dataSize(Node primary) {
+    return DataSize.read(connections, primary);
   }
 
   /** Returns the progress of a base backup that started on the primary within the given time. */

@@ -32,6 +32,7 @@ import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.ReadinessTable;
+import org.failoverdashboard.core.readiness.RecoveryChecks;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -78,12 +79,14 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    *
    * @param cluster its definition at the time of the check
    * @param away the nodes that were unavailable
+   * @param problems see {@link RecoveryChecks#observedProblems}
    * @param whole whether it was healthy before and after the check
    * @param told the findings already recorded as events
    */
   private record Known(
       Cluster cluster,
       Set<NodeId> away,
+      List<String> problems,
       boolean whole,
       OwnershipResolver acts,
       Readiness readiness,
@@ -95,6 +98,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final Map<ClusterId, List<ClientProblem>> checkedProblems = new ConcurrentHashMap<>();
 
   private final ServerInspector inspector;
+  private final WalRetentionWriter walRetention;
   private final MonitoringService monitors;
   private final Function<ClusterObserved, DecisionSnapshot> situation;
   private final Supplier<DeploymentFacts> deploymentFacts;
@@ -135,6 +139,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       ThreadFactory threads,
       Time time) {
     this.inspector = new ServerInspector(connections, monitors, threads, time);
+    this.walRetention =
+        new WalRetentionWriter(connections, emitter, Actor.observer(monitors.instanceName()));
     this.monitors = monitors;
     this.situation = situation;
     this.deploymentFacts = deploymentFacts;
@@ -203,6 +209,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         || !clientProblems.apply(id(seen)).equals(checkedProblems.getOrDefault(id(seen), List.of()))
         || !before.cluster().equals(seen.observations().cluster())
         || !ServerInspector.unavailableNodes(seen).containsAll(before.away())
+        || !before.problems().equals(RecoveryChecks.observedProblems(seen.observations()))
         || (isHealthy(seen) && !before.whole());
   }
 
@@ -238,7 +245,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         threads.newThread(() -> {
           try {
             check(seen);
-            if (alterSystemResultChanged(seen, ALTER_SYSTEM_INTERVAL)) {
+            if (maintainSettings(seen, ALTER_SYSTEM_INTERVAL)) {
               check(seen);
             }
           } catch (InterruptedException stopped) {
@@ -252,18 +259,25 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   /**
-   * Tests ALTER SYSTEM while the cluster is idle, and returns whether the result changed. Runs
-   * after the checks, so that no operation waits for it.
+   * Applies the WAL retention and tests ALTER SYSTEM while the cluster is idle. Returns whether the
+   * findings may have changed. Runs after the checks, so that no operation waits for it.
    */
-  private boolean alterSystemResultChanged(ClusterObserved looked, Duration maxAge) {
+  private boolean maintainSettings(ClusterObserved looked, Duration maxAge) {
     ClusterObserved seen = monitors.cluster(id(looked)).orElse(looked);
     boolean calm =
         seen.diagnosis().kind().acceptsWrites()
             && !seen.observations().cluster().paused()
             && !situation.apply(seen).circumstances().failoverRunning();
-    return calm
-        && inspector.testAlterSystem(
-            ownership(id(seen)).map(OwnershipResolver::idleServers).orElse(List.of()), maxAge);
+    if (!calm) {
+      return false;
+    }
+    List<ServerInspection> servers =
+        ownership(id(seen)).map(OwnershipResolver::idleServers).orElse(List.of());
+    boolean changed =
+        leadership.leading()
+            && !isAlone(seen)
+            && walRetention.apply(seen.observations().cluster(), servers);
+    return inspector.testAlterSystem(servers, maxAge) || changed;
   }
 
   @Override
@@ -297,7 +311,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       return latest(cluster);
     }
     Readiness checked = checkNow(seen);
-    return Optional.of(alterSystemResultChanged(seen, MOMENT) ? check(seen) : checked);
+    return Optional.of(maintainSettings(seen, MOMENT) ? check(seen) : checked);
   }
 
   @Override
@@ -413,7 +427,13 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     boolean whole = isHealthy(seen) && isHealthy(monitors.cluster(id(seen)).orElse(seen));
     if (before == null) {
       return new Known(
-          cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, now.findings());
+          cluster,
+          ServerInspector.unavailableNodes(seen),
+          RecoveryChecks.observedProblems(seen.observations()),
+          whole,
+          acts,
+          now,
+          now.findings());
     }
     List<Finding> last = before.readiness().findings();
     List<Finding> began =
@@ -431,7 +451,13 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     told.removeAll(ended);
     told.addAll(began);
     return new Known(
-        cluster, ServerInspector.unavailableNodes(seen), whole, acts, now, List.copyOf(told));
+        cluster,
+        ServerInspector.unavailableNodes(seen),
+        RecoveryChecks.observedProblems(seen.observations()),
+        whole,
+        acts,
+        now,
+        List.copyOf(told));
   }
 
   private static boolean in(List<Finding> findings, Finding one) {

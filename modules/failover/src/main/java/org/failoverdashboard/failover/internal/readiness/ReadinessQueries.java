@@ -203,20 +203,7 @@ final class ReadinessQueries {
     ask(
         Kind.LOOSE_ROLE,
         "select owner, remedy, '' from (%s) l".formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS));
-    // Of older WAL a checkpoint leaves what slots and wal_keep_size want (xlog.c, KeepLogSeg).
-    ask(
-        Kind.OLDEST_WAL,
-        """
-        select (least(
-            (select pg_wal_lsn_diff(redo_lsn, '0/0') from pg_control_checkpoint())
-              - 1048576 * (select setting::bigint from pg_settings where name = 'wal_keep_size'),
-            (select min(pg_wal_lsn_diff(restart_lsn, '0/0')) from pg_replication_slots s
-             where not {invalidated})
-          )::bigint / segment * segment)::text, '', ''
-        from (select pg_size_bytes(current_setting('wal_segment_size')) as segment) whole
-        where not pg_is_in_recovery()
-        """
-            .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED));
+
     ask(
         Kind.POSITION,
         """
@@ -260,9 +247,24 @@ final class ReadinessQueries {
                   .formatted(query.getKey(), query.getValue(), query.getKey().ordinal()))
           .collect(Collectors.joining(" union all "));
 
-  private static final String BROKEN_FILE =
-      "select 'BROKEN_FILE', %s, error, '' from pg_file_settings where %s"
+  private static final String FILE_SETTINGS =
+      """
+      with entries as materialized (select * from pg_file_settings)
+      select 'BROKEN_FILE', %s, error, '' from entries where %s
+      union all
+      select 'WAL_KEEP_ENTRY', (array_agg(setting order by seqno desc))[1],
+        substring(sourcefile from '/postgresql[.](auto)[.]conf$'), ''
+      from entries where lower(name) = 'wal_keep_size' group by 3
+      """
           .formatted(FileSettingsSql.LOCATION, FileSettingsSql.BLOCKS_RELOAD);
+
+  private static final String OLDEST_WAL =
+      """
+      select 'OLDEST_WAL', (('x' || left(oldest, 8))::bit(32)::bigint * 4294967296
+        + ('x' || right(oldest, 8))::bit(32)::bigint * pg_size_bytes(current_setting('wal_segment_size')))::text, '', ''
+      from (select min(substr(name, 9) collate "C") as oldest from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$') files
+      where not pg_is_in_recovery()
+      """;
 
   /**
    * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local
@@ -283,7 +285,10 @@ final class ReadinessQueries {
         and user_name <> array[session_user::text]
         and (auth_method <> 'reject'
           or (type = 'host' and 'all' = any (user_name) and 'all' = any (database)))
-      """;
+      union all
+      select 'HBA_ERROR', error, '', '' from ({errors}) errors
+      """
+          .replace("{errors}", FileSettingsSql.HBA_ERRORS);
 
   private static final String MISSING_PROGRAM =
       """
@@ -308,7 +313,10 @@ final class ReadinessQueries {
     judgeUpstream(connection, facts);
     List<NodePrivilege> rights = PrivilegeQueries.query(connection);
     if (given(rights, PrivilegeQueries.SETTINGS_FILES)) {
-      ask(connection, BROKEN_FILE, facts);
+      ask(connection, FILE_SETTINGS, facts);
+    }
+    if (given(rights, "watch")) {
+      askOfFiles(connection, OLDEST_WAL, facts);
     }
     if (given(rights, PrivilegeQueries.ACCESS_RULES)) {
       askOfFiles(connection, ACCESS_RULES, facts);

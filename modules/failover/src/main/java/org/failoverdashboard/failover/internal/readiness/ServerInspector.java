@@ -15,6 +15,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.failover.internal.servers.DataSize;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -25,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Collects the facts for the readiness checks from one server, with timeouts. */
 final class ServerInspector {
   private static final Duration ONE_HOUR = Duration.ofHours(1);
+  private static final Duration SIZE_MAX_AGE = Duration.ofMinutes(10);
   private static final Duration ENDS_SOON = Duration.ofDays(30);
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
@@ -34,6 +36,9 @@ final class ServerInspector {
   /** What certificate a server showed, and when it was asked. */
   private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
 
+  private record Size(Optional<Long> bytes, long readNanos) {}
+
+  private final Map<NodeId, Size> sizes = new ConcurrentHashMap<>();
   private final NodeConnections connections;
   private final MonitoringService monitors;
   private final UnloggedTableFinder unlogged;
@@ -58,7 +63,27 @@ final class ServerInspector {
       return inspect(node, QUICK_ANSWER);
     }
     ServerInspection found = inspect(node, ANSWER);
-    return found.unanswered() && !isUnavailable(node, seen) ? inspect(node, ANSWER) : found;
+    if (found.unanswered() && !isUnavailable(node, seen)) {
+      found = inspect(node, ANSWER);
+    }
+    boolean mayBeCopied =
+        node.id().equals(seen.observations().cluster().primary())
+            && !seen.observations().others().isEmpty();
+    return mayBeCopied && found.refusal() == null ? found.and(dataSize(node)) : found;
+  }
+
+  /** Cached, because the server reads the size of every file. */
+  private List<Fact> dataSize(Node primary) {
+    long now = time.nanoTime();
+    sizes.values().removeIf(size -> now - size.readNanos() > SIZE_MAX_AGE.toNanos());
+    Size size = sizes.get(primary.id());
+    if (size == null) {
+      size = new Size(DataSize.read(connections, primary), now);
+      sizes.put(primary.id(), size);
+    }
+    return size.bytes().stream()
+        .map(bytes -> new Fact(Kind.DATA_SIZE, bytes.toString(), "", ""))
+        .toList();
   }
 
   /** Inspects with the short timeout, and skips a node that is known to have failed. */

@@ -12,10 +12,12 @@ import java.util.UUID;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what is recorded of failovers. */
 final class FailoverQueries {
@@ -125,6 +127,12 @@ final class FailoverQueries {
           where failover_id = ? and node_id = ? and step = 'PROMOTE' and rejoined_at is null
           """;
 
+  private static final String RECORD_REJOIN_FAILURE =
+      """
+      insert into rejoin_failure (node_id, cause) select id, ? from node where id = ?
+      on conflict (node_id) do update set cause = excluded.cause, retry_requested = false
+      """;
+
   private final LeaseGuardedStatements statements;
   private final Inventory inventory;
 
@@ -228,7 +236,23 @@ final class FailoverQueries {
     return change(sql, cluster, node, rejoinCandidate.failover(), node);
   }
 
-  private boolean change(String sql, UUID... parameters) throws FailoverLogException {
+  List<RejoinFailure> rejoinFailures() throws FailoverLogException {
+    return statements.read(
+        "select node_id, cause, retry_requested from rejoin_failure",
+        row ->
+            new RejoinFailure(
+                new NodeId(row.getObject(1, UUID.class)), row.getString(2), row.getBoolean(3)));
+  }
+
+  void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
+    if (cause == null) {
+      change("delete from rejoin_failure where node_id = ?", node.value());
+    } else {
+      change(RECORD_REJOIN_FAILURE, cause, node.value());
+    }
+  }
+
+  private boolean change(String sql, Object... parameters) throws FailoverLogException {
     return statements.execute(
         sql,
         statement -> {

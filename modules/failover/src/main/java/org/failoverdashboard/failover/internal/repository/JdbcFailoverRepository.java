@@ -29,6 +29,7 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -544,6 +545,16 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
     return rows.rejoined(rejoinCandidate);
+  }
+
+  @Override
+  public List<RejoinFailure> rejoinFailures() throws FailoverLogException {
+    return rows.rejoinFailures();
+  }
+
+  @Override
+  public void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
+    rows.recordRejoinFailure(node, cause);
   }
 
   /** Checks that a secret key is available to encrypt upstreams. Needs no lease. */

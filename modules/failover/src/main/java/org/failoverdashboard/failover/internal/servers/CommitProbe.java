@@ -68,6 +68,10 @@ final class CommitProbe {
       CommitOutcome commitOutcome = tryCommit(statement, COMMIT.replace("{level}", level));
       statement.execute("set statement_timeout = 0");
       return commitOutcome;
+    } catch (SQLException failure) {
+      // The short timeout may still be set.
+      connection.close();
+      throw failure;
     }
   }
 

@@ -404,14 +404,27 @@ public final class JdbcNodeOperations implements NodeOperations {
   public Optional<Lsn> setManagedStandbys(
       Node node, ServerState observed, String names, Authorization authorization)
       throws NodeOperationException {
-    return sql.onNewConnection(
-        node,
+    NodeConnections.Work<Optional<Lsn>> write =
         session ->
             ManagedStandbyWriter.write(
                 session,
                 observed.inRecovery(),
                 observed.synchronousStandbyNames(),
                 names,
-                authorization));
+                authorization);
+    // Waiting commits can use up a primary's connections. A standby's control connection stays free
+    // for a failover.
+    return observed.inRecovery() ? sql.onNewConnection(node, write) : sql.on(node, write);
+  }
+
+  @Override
+  public void checkpoint(Node primary, Duration timeout) throws NodeOperationException {
+    sql.onNewConnection(
+        primary,
+        session -> {
+          session.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
+          execute(session, "checkpoint");
+          return true;
+        });
   }
 }

@@ -11,7 +11,7 @@ import org.failoverdashboard.core.plan.NodeOperations;
 
 /**
  * Writes a managed {@code synchronous_standby_names}. {@code ALTER SYSTEM} cannot be conditional,
- * so each change has its own session, which any later change or fence terminates.
+ * so each change marks its session, which any later change or fence terminates.
  */
 final class ManagedStandbyWriter {
   /** Bounds each wait to about half a second plus the round trips. */
@@ -37,7 +37,7 @@ final class ManagedStandbyWriter {
 
   private ManagedStandbyWriter() {}
 
-  /** See {@link NodeOperations#setManagedStandbys}. The caller closes the session afterwards. */
+  /** See {@link NodeOperations#setManagedStandbys}. */
   static Optional<Lsn> write(
       Connection session,
       boolean standby,
@@ -46,6 +46,22 @@ final class ManagedStandbyWriter {
       NodeOperations.Authorization authorization)
       throws SQLException {
     NodeSql.execute(session, "set application_name = '" + ManagedStandbyNames.WRITER + "'");
+    try {
+      return writeInMarkedSession(session, standby, before, names, authorization);
+    } finally {
+      if (!session.isClosed()) {
+        NodeSql.execute(session, "set application_name = 'failover-dashboard'");
+      }
+    }
+  }
+
+  private static Optional<Lsn> writeInMarkedSession(
+      Connection session,
+      boolean standby,
+      String before,
+      String names,
+      NodeOperations.Authorization authorization)
+      throws SQLException {
     if (!await(session, ManagedStandbyNames.TERMINATE_WRITERS, "0")) {
       throw new SQLException("an earlier change of synchronous_standby_names has not ended");
     }
@@ -83,9 +99,10 @@ final class ManagedStandbyWriter {
    * the next one would take up to {@code wal_receiver_status_interval}.
    */
   private static void releaseWaitingCommits(Connection session) throws SQLException {
-    NodeSql.execute(session, "set synchronous_commit = local");
+
     NodeSql.execute(
-        session, "select pg_logical_emit_message(true, 'failover-dashboard', 'standbys changed')");
+        session,
+        "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'failover-dashboard', 'standbys changed')");
   }
 
   /** Also reads the file, which may hold a fence or a user's list that is not loaded yet. */

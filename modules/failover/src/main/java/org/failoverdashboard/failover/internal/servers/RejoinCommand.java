@@ -6,10 +6,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
@@ -17,6 +21,7 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Request;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * Runs the configured command that rejoins a former primary as a standby. The template is split at
@@ -40,10 +45,15 @@ public final class RejoinCommand {
   private static final Pattern CALLS_SCRIPT =
       Pattern.compile("\\{primary_host} \\{primary_port}( \\{application_name})?$");
 
-  /** Too many arguments for a rejoin.sh that cannot save. It then only prints its usage. */
-  private static final List<String> REQUIRE_SAVE = List.of("--require", "save-diverged");
+  /** A value of {@code --require}. A rejoin.sh that does not know it only prints its usage. */
+  enum Requirement {
+    NONE,
+    SAVE_DIVERGED,
+    STOP_FIRST,
+    BASE_BACKUP,
+    CLEAN_STOP
+  }
 
-  private static final List<String> REQUIRE_BACKUP = List.of("--require", "base-backup");
   private static final String USAGE = "NODE PRIMARY_HOST PRIMARY_PORT";
 
   /** Stores the lost-transactions report that a rejoin printed. */
@@ -69,16 +79,48 @@ public final class RejoinCommand {
 
   /** Runs it each time in a thread of its own. */
   public RejoinAction in(ThreadFactory threads) {
-    return (request, ended) -> {
-      Thread thread = threads.newThread(() -> ended.accept(runOrStop(request)));
-      thread.setName("rejoin-" + request.node().name());
-      thread.start();
-    };
+    return new BackgroundAction(threads);
   }
 
-  private Result runOrStop(Request request) {
+  private final class BackgroundAction implements RejoinAction {
+    private final ThreadFactory threads;
+    private final Set<NodeId> stopping = ConcurrentHashMap.newKeySet();
+
+    BackgroundAction(ThreadFactory threads) {
+      this.threads = threads;
+    }
+
+    @Override
+    public void begin(Request request, Consumer<Result> ended) {
+      start(request, false, ended);
+    }
+
+    @Override
+    public boolean canStop() {
+      return callsScript();
+    }
+
+    @Override
+    public void stopForSwitchover(Request request, Consumer<Result> ended) {
+      stopping.add(request.node().id());
+      start(request, true, ended.andThen(_ -> stopping.remove(request.node().id())));
+    }
+
+    @Override
+    public boolean isStopping(NodeId node) {
+      return stopping.contains(node);
+    }
+
+    private void start(Request request, boolean stopOnly, Consumer<Result> ended) {
+      Thread thread = threads.newThread(() -> ended.accept(runUntilInterrupted(request, stopOnly)));
+      thread.setName("rejoin-" + request.node().name());
+      thread.start();
+    }
+  }
+
+  private Result runUntilInterrupted(Request request, boolean stopOnly) {
     try {
-      return run(request);
+      return stopOnly ? run(request, Requirement.CLEAN_STOP, () -> true) : run(request);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       return new Result(false, "stopped because this instance is shutting down");
@@ -90,7 +132,7 @@ public final class RejoinCommand {
     return template.contains(STANDBY_NAME);
   }
 
-  List<String> arguments(Request request, boolean rebuild) {
+  List<String> arguments(Request request, Requirement requirement) {
     Node node = request.node();
     Node primary = request.primary();
     String applicationName = request.applicationName();
@@ -100,7 +142,7 @@ public final class RejoinCommand {
             STANDBY_NAME,
             plain ? applicationName : node.name(),
             "{mode}",
-            rebuild ? "rebuild" : "rejoin",
+            requirement == Requirement.BASE_BACKUP ? "rebuild" : "rejoin",
             "{cluster}",
             request.cluster().name(),
             "{node}",
@@ -116,20 +158,19 @@ public final class RejoinCommand {
             "{primary_port}",
             Integer.toString(primary.replicationAddress().port()));
     return Stream.concat(
-            template.stream().map(word -> filled(word, values)),
-            requirement(request, rebuild).stream())
+            template.stream().map(word -> filled(word, values)), options(requirement).stream())
         .toList();
   }
 
   /** Other commands keep their arguments, because additional ones could break them. */
-  private List<String> requirement(Request request, boolean rebuild) {
-    if (!CALLS_SCRIPT.matcher(String.join(" ", template)).find()) {
-      return List.of();
-    }
-    if (rebuild) {
-      return REQUIRE_BACKUP;
-    }
-    return request.mustSave() ? REQUIRE_SAVE : List.of();
+  private List<String> options(Requirement requirement) {
+    return callsScript() && requirement != Requirement.NONE
+        ? List.of("--require", requirement.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+        : List.of();
+  }
+
+  private boolean callsScript() {
+    return CALLS_SCRIPT.matcher(String.join(" ", template)).find();
   }
 
   private static String filled(String word, Map<String, String> values) {
@@ -150,26 +191,34 @@ public final class RejoinCommand {
    * @param proceed polled during the command; false stops it
    */
   public Result rebuild(Request request, BooleanSupplier proceed) throws InterruptedException {
-    return run(request, true, proceed);
+    return run(request, Requirement.BASE_BACKUP, proceed);
   }
 
   Result run(Request request) throws InterruptedException {
-    return run(request, false, () -> true);
+    if (request.unfenced()) {
+      Result result = run(request, Requirement.STOP_FIRST, () -> true);
+      if (!result.outdated()) {
+        return result;
+      }
+    }
+    return run(
+        request, request.mustSave() ? Requirement.SAVE_DIVERGED : Requirement.NONE, () -> true);
   }
 
-  private Result run(Request request, boolean rebuild, BooleanSupplier proceed)
+  private Result run(Request request, Requirement requirement, BooleanSupplier proceed)
       throws InterruptedException {
     try {
       Process process =
-          new ProcessBuilder(arguments(request, rebuild)).redirectErrorStream(true).start();
+          new ProcessBuilder(arguments(request, requirement)).redirectErrorStream(true).start();
       process.getOutputStream().close();
-      return await(process, request, rebuild, proceed);
+      return await(process, request, requirement, proceed);
     } catch (IOException notStarted) {
       return new Result(false, "cannot start the command: " + notStarted.getMessage());
     }
   }
 
-  private Result await(Process process, Request request, boolean rebuild, BooleanSupplier proceed)
+  private Result await(
+      Process process, Request request, Requirement requirement, BooleanSupplier proceed)
       throws IOException, InterruptedException {
     RejoinOutput printed = new RejoinOutput(lines -> reports.save(request, lines));
     long begun = time.nanoTime();
@@ -193,9 +242,7 @@ public final class RejoinCommand {
     String output = printed.finish();
     boolean succeeded = process.exitValue() == 0;
     return new Result(
-        succeeded,
-        output,
-        !succeeded && !requirement(request, rebuild).isEmpty() && output.contains(USAGE));
+        succeeded, output, !succeeded && !options(requirement).isEmpty() && output.contains(USAGE));
   }
 
   private static void readAvailable(InputStream output, RejoinOutput printed) throws IOException {

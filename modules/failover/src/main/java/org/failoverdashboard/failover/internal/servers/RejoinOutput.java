@@ -43,7 +43,10 @@ final class RejoinOutput {
     }
   }
 
-  /** Retries a report that could not be stored, and returns the start of the messages. */
+  /**
+   * Retries a report that could not be stored, and returns the end of the messages, where errors
+   * are.
+   */
   String finish() {
     endLine();
     if (complete && !report.isEmpty()) {
@@ -52,10 +55,10 @@ final class RejoinOutput {
     String text = messages.toString().strip();
     return report.isEmpty()
         ? text
-        : text
-            + "\nThe lost-transactions report was not stored: "
+        : "The lost-transactions report was not stored: "
             + problem
-            + ". Read report.jsonl in the saved directory.";
+            + ". Read report.jsonl in the saved directory.\n"
+            + text;
   }
 
   private void endLine() {
@@ -64,8 +67,8 @@ final class RejoinOutput {
     // A wrapper may put a timestamp or a host name before each line.
     int start = text.indexOf(PREFIX);
     if (start < 0) {
-      messages.append(
-          text + "\n", 0, Math.min(text.length() + 1, MESSAGE_LIMIT - messages.length()));
+      messages.append(text).append('\n');
+      messages.delete(0, Math.max(0, messages.length() - MESSAGE_LIMIT));
       return;
     }
     String json = text.substring(start + PREFIX.length()).strip();

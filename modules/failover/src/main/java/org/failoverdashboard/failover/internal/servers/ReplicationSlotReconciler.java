@@ -23,6 +23,7 @@ import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
@@ -54,6 +55,7 @@ public final class ReplicationSlotReconciler {
   private final ParallelExecutor parallelExecutor;
   private final PreflightChecks preflightChecks;
   private final EventEmitter emitter;
+  private final Set<ClusterId> reconciled = ConcurrentHashMap.newKeySet();
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
 
   /**
@@ -81,6 +83,34 @@ public final class ReplicationSlotReconciler {
 
   /** Reconciles the slots of all reachable servers. Runs about every 30 seconds. */
   public void reconcile() throws SQLException {
+    reconcile(monitors.all());
+  }
+
+  /**
+   * Reconciles new clusters once their ownership is known, because a node may fail before the next
+   * round.
+   */
+  public void reconcileNew() throws SQLException {
+    if (!leadership.leading()) {
+      return;
+    }
+    List<ClusterObserved> added =
+        monitors.all().stream()
+            .filter(it -> isNew(it.observations().cluster()) && takesWrites(it))
+            .toList();
+    if (!added.isEmpty()) {
+      reconcile(added);
+    }
+  }
+
+  private boolean isNew(Cluster cluster) {
+    return cluster.nodes().size() > 1
+        && !reconciled.contains(cluster.id())
+        && preflightChecks.isOwnedHere(cluster.id())
+        && mayBeTouched(cluster);
+  }
+
+  private synchronized void reconcile(List<ClusterObserved> clusters) throws SQLException {
     // Every instance caches these, in case the control database fails together with the
     // leader.
     Map<NodeId, String> feeding = upstreams.read();
@@ -89,9 +119,10 @@ public final class ReplicationSlotReconciler {
     }
     Map<NodeId, String> known = names.read();
     try {
-      for (ClusterObserved seen : monitors.all()) {
+      for (ClusterObserved seen : clusters) {
         if (takesWrites(seen) && mayBeTouched(seen.observations().cluster())) {
           reconcile(seen.observations().cluster(), known, feeding);
+          reconciled.add(seen.observations().cluster().id());
         }
       }
     } catch (InterruptedException stopped) {

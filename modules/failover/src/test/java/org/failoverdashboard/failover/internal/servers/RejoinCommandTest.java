@@ -40,7 +40,7 @@ class RejoinCommandTest {
   void substitutesPlaceholdersWithoutSplitting() {
     RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
 
-    assertThat(command.arguments(request("pg_old", true), false))
+    assertThat(command.arguments(request("pg_old", true), RejoinCommand.Requirement.SAVE_DIVERGED))
         .containsExactly("ssh", "old.example", "rejoin", "new.example:5402");
   }
 
@@ -48,10 +48,11 @@ class RejoinCommandTest {
   void omitsNameWithShellMetacharacters() {
     RejoinCommand command = command("rejoin {application_name}");
 
-    assertThat(command.arguments(request("15/main", true), false))
+    assertThat(command.arguments(request("15/main", true), RejoinCommand.Requirement.SAVE_DIVERGED))
         .containsExactly("rejoin", "15/main");
     for (String name : new String[] {"db us", "$(id)", "a;b", "-x", "*", ""}) {
-      assertThat(command.arguments(request(name, true), false)).containsExactly("rejoin", "old");
+      assertThat(command.arguments(request(name, true), RejoinCommand.Requirement.SAVE_DIVERGED))
+          .containsExactly("rejoin", "old");
     }
   }
 
@@ -100,7 +101,7 @@ class RejoinCommandTest {
     Result result = command("seq 200000").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isTrue();
-    assertThat(result.output()).startsWith("1\n2\n").hasSizeLessThanOrEqualTo(2_000);
+    assertThat(result.output()).endsWith("199999\n200000").hasSizeLessThanOrEqualTo(2_000);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,8 @@ public record ClusterObservations(
     List<NodeObservations> nodes,
     @Nullable NodeId successor,
     Set<NodeId> replaced,
-    boolean ledElsewhere) {
+    boolean ledElsewhere,
+    List<RejoinFailure> rejoinFailures) {
   /** One second to connect and one to authenticate: the driver's shortest timeouts. */
   private static final Duration SLOWEST_PROBE = Duration.ofSeconds(2);
 
@@ -38,28 +40,52 @@ public record ClusterObservations(
   public ClusterObservations {
     nodes = List.copyOf(nodes);
     replaced = Set.copyOf(replaced);
+    rejoinFailures = List.copyOf(rejoinFailures);
   }
 
   /** Creates observations with no successor and no former primaries. */
   public ClusterObservations(Cluster cluster, List<NodeObservations> nodes) {
-    this(cluster, nodes, null, Set.of(), false);
+    this(cluster, nodes, null, Set.of(), false, List.of());
   }
 
   /** Returns a copy with the given successor; null for none. */
   public ClusterObservations withSuccessor(@Nullable NodeId by) {
     return Objects.equals(successor, by)
         ? this
-        : new ClusterObservations(cluster, nodes, by, replaced, ledElsewhere);
+        : new ClusterObservations(cluster, nodes, by, replaced, ledElsewhere, rejoinFailures);
   }
 
   /** Returns a copy with the given former primaries. */
   public ClusterObservations withFormerPrimaries(Set<NodeId> primaries) {
-    return new ClusterObservations(cluster, nodes, successor, primaries, ledElsewhere);
+    return new ClusterObservations(
+        cluster, nodes, successor, primaries, ledElsewhere, rejoinFailures);
   }
 
   /** Returns a copy with a new value of {@link #ledElsewhere}. */
   public ClusterObservations withExternalManagement(boolean is) {
-    return new ClusterObservations(cluster, nodes, successor, replaced, is);
+    return new ClusterObservations(cluster, nodes, successor, replaced, is, rejoinFailures);
+  }
+
+  public ClusterObservations withRejoinFailures(List<RejoinFailure> failures) {
+    return new ClusterObservations(cluster, nodes, successor, replaced, ledElsewhere, failures);
+  }
+
+  /** Returns why the node's last rejoin failed, if it did. */
+  public Optional<String> rejoinFailure(Node node) {
+    for (RejoinFailure failure : rejoinFailures) {
+      if (failure.node().equals(node.id())) {
+        return Optional.of(failure.cause());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** See {@link FailureKind#DATA_REPLACED}. */
+  public boolean primaryDataReplaced() {
+    return primary()
+        .flatMap(NodeObservations::failure)
+        .filter(failure -> failure.kind() == FailureKind.DATA_REPLACED)
+        .isPresent();
   }
 
   public Optional<NodeObservations> node(NodeId id) {
@@ -257,7 +283,12 @@ public record ClusterObservations(
 
   private ClusterObservations each(UnaryOperator<NodeObservations> change) {
     return new ClusterObservations(
-        cluster, nodes.stream().map(change).toList(), successor, replaced, ledElsewhere);
+        cluster,
+        nodes.stream().map(change).toList(),
+        successor,
+        replaced,
+        ledElsewhere,
+        rejoinFailures);
   }
 
   /** Returns where a node's WAL diverges from the published primary's, if it is known to. */
@@ -290,7 +321,8 @@ public record ClusterObservations(
             .toList(),
         changed.term() == cluster.term() ? successor : null,
         replaced,
-        ledElsewhere);
+        ledElsewhere,
+        rejoinFailures);
   }
 
   /**

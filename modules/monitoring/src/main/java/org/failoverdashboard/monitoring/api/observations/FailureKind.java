@@ -45,7 +45,12 @@ public enum FailureKind {
    * The primary was started with an empty or older data directory. The server that had the data is
    * gone.
    */
-  DATA_MISSING(Meaning.DEAD_AT_ONCE, "was started without data that the cluster holds");
+  DATA_MISSING(Meaning.DEAD_AT_ONCE, "was started without data that the cluster holds"),
+  /**
+   * The primary was upgraded or restored, apparently on purpose. An operator must choose between
+   * its data and the standbys'.
+   */
+  DATA_REPLACED(Meaning.ALIVE, "was upgraded or restored, and no longer matches its standbys");
 
   /** What a failure implies about whether the server is running. */
   public enum Meaning {

@@ -60,6 +60,9 @@ public interface MonitoringService {
   /** Sets the recorded former primaries that have not rejoined. */
   default void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {}
 
+  /** Sets the recorded failures of the rejoin command. */
+  default void setRejoinFailures(ClusterId cluster, List<RejoinFailure> failures) {}
+
   /** Returns this instance's name. */
   String instanceName();
 }

@@ -17,8 +17,7 @@ public interface NodeConnections {
   }
 
   /**
-   * Runs the work on the control connection, which is opened on demand and discarded after a
-   * failure.
+   * Runs the work on the control connection, which is opened on demand and replaced if it breaks.
    *
    * @param timeout applies to acquiring the connection and to each response
    * @throws SQLException from the driver, or with SQLSTATE 57014 if the connection stayed busy

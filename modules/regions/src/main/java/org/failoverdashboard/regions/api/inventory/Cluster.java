@@ -81,6 +81,10 @@ public record Cluster(
         id, name, policy, nodes, other, leader, paused, pausedBy, tags, version, quorum);
   }
 
+  public Cluster resumed() {
+    return new Cluster(id, name, policy, nodes, term, primary, false, null, tags, version, quorum);
+  }
+
   public Cluster with(Policy other) {
     return new Cluster(
         id, name, other, nodes, term, primary, paused, pausedBy, tags, version, quorum);

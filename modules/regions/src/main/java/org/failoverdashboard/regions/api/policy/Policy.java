@@ -43,6 +43,8 @@ import java.util.List;
  * @param onNoStandby what the primary does while no standby meets that goal
  * @param preserveLogicalSlots whether logical slots are kept on the standbys, and a switchover that
  *     would lose one needs an override
+ * @param walRetentionBytes the {@code wal_keep_size} for nodes on which no user has set it; 0 sets
+ *     none
  */
 public record Policy(
     boolean automaticFailover,
@@ -72,7 +74,8 @@ public record Policy(
     Duration dataLossDelay,
     SynchronousGoal synchronousGoal,
     NoStandbyAction onNoStandby,
-    boolean preserveLogicalSlots) {
+    boolean preserveLogicalSlots,
+    long walRetentionBytes) {
 
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.
@@ -81,7 +84,10 @@ public record Policy(
 
   /** The policy of a new cluster. */
   public static final Policy DEFAULT =
-      TimingProfile.BALANCED.applyTo(FASTEST).with(PolicyField.PRESERVE_LOGICAL_SLOTS, true);
+      TimingProfile.BALANCED
+          .applyTo(FASTEST)
+          .with(PolicyField.PRESERVE_LOGICAL_SLOTS, true)
+          .with(PolicyField.WAL_RETENTION_BYTES, 2L << 30);
 
   public Policy {
     regionOrder = List.copyOf(regionOrder);

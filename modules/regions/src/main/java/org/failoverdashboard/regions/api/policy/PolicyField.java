@@ -49,7 +49,9 @@ public enum PolicyField {
   SYNCHRONOUS_GOAL("none"),
   ON_NO_STANDBY("block"),
   /** Off for stored policies, so that an upgrade changes no server and blocks no switchover. */
-  PRESERVE_LOGICAL_SLOTS(false);
+  PRESERVE_LOGICAL_SLOTS(false),
+  /** Off for stored policies, because it needs disk space. */
+  WAL_RETENTION_BYTES(0L, 0, Unit.TEBIBYTE);
 
   /** Constants for the defaults and limits. */
   private static final class Unit {

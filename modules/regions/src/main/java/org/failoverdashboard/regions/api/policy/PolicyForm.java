@@ -40,7 +40,8 @@ public record PolicyForm(
     @Nullable Long dataLossDelayMs,
     @Nullable String synchronousGoal,
     @Nullable String onNoStandby,
-    @Nullable Boolean preserveLogicalSlots) {
+    @Nullable Boolean preserveLogicalSlots,
+    @Nullable Long walRetentionBytes) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.empty();

@@ -103,9 +103,10 @@ public final class PrivilegeQueries {
               "ALTER ROLE %s REPLICATION"),
           new PrivilegeDefinition(
               "read-histories",
-              "has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'execute')",
+              "has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'execute')"
+                  + " or (select rolreplication from pg_roles where rolname = current_user)",
               "to find where the timelines of two servers diverged",
-              "GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO %s"));
+              "ALTER ROLE %s REPLICATION"));
 
   private static final List<PrivilegeDefinition> SETTINGS =
       List.of(
@@ -115,6 +116,7 @@ public final class PrivilegeQueries {
               "to let a standby stream when its replication slot cannot be created"),
           setting("synchronous_standby_names", "to switch over without data loss"),
           setting("default_transaction_read_only", "to make a former primary read-only"),
+          setting("wal_keep_size", "to retain the WAL that a rejoin needs"),
           setting("synchronous_commit", "to block commits on a fenced primary"),
           setting(
               "wal_receiver_timeout",

@@ -9,6 +9,7 @@ import org.failoverdashboard.simulation.chance.Fault.About;
 import org.failoverdashboard.simulation.observer.DisabledSafeguard;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
+import org.failoverdashboard.simulation.world.InstanceHost;
 import org.failoverdashboard.simulation.world.SimulationRun;
 import org.failoverdashboard.simulation.world.SimulationRunSpec;
 import org.failoverdashboard.simulation.world.SimulationStats;
@@ -225,6 +226,8 @@ public final class RandomSimulationRun {
     FinalState ending = FinalState.UNSETTLED;
     for (int step = 0; step < STEPS && ending == FinalState.UNSETTLED; step++) {
       simulationRun.run(STEP);
+      // A fault that waits for a call can crash an instance after the others have ended.
+      simulationRun.machines().forEach(InstanceHost::start);
       ending = FinalState.of(simulationRun);
     }
     if (ending == FinalState.UNSETTLED) {

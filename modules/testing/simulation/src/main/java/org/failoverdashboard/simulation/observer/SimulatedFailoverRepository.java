@@ -5,6 +5,7 @@ import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILA
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,7 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -47,6 +49,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
     void now(ClusterId cluster, long term, NodeId primary);
   }
 
+  private final Map<NodeId, RejoinFailure> rejoinFailures = new LinkedHashMap<>();
   private final SimulatedProcess process;
   private final String holder;
   private final SimulatedControlDatabase control;
@@ -134,6 +137,17 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   @Override
   public List<RejoinCandidate> rejoinCandidates() throws FailoverLogException {
     return read(sql::leftovers);
+  }
+
+  @Override
+  public List<RejoinFailure> rejoinFailures() {
+    return List.copyOf(rejoinFailures.values());
+  }
+
+  @Override
+  public void recordRejoinFailure(NodeId node, @Nullable String cause) {
+    rejoinFailures.compute(
+        node, (_, _) -> cause == null ? null : new RejoinFailure(node, cause, false));
   }
 
   @Override

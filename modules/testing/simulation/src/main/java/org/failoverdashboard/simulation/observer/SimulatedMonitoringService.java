@@ -82,6 +82,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
     watch.observed(
         new Observation(node.id(), process.name(), process.time().now(), atNanos, result));
     if (result instanceof ProbeResult.Answered answered) {
+      watch.observations().node(node.id()).ifPresent(histories::invalidateIfLost);
       histories.seenOn(
           node,
           answered.state().timeline(),

@@ -113,6 +113,10 @@ final class ClusterInvariantChecker {
     refused = true;
   }
 
+  boolean wasChangedManually() {
+    return outOfHands || !restored.isEmpty();
+  }
+
   boolean toldOfRefusal() {
     return refused;
   }

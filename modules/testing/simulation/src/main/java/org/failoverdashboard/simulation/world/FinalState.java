@@ -1,6 +1,7 @@
 package org.failoverdashboard.simulation.world;
 
 import java.util.List;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Checks the state of a simulation run after all faults have been cleared. */
@@ -23,7 +24,8 @@ public enum FinalState {
   /**
    * When there was time enough for everything.
    *
-   * @throws InvariantViolation when a failover has neither ended nor can
+   * @throws InvariantViolation when a failover has neither ended nor can, or a node does not stream
+   *     again
    */
   public static FinalState afterLong(SimulationRun simulationRun) {
     for (ClusterInvariantChecker books : simulationRun.books()) {
@@ -32,6 +34,9 @@ public enum FinalState {
             "ends", "a failover of " + books.spec().cluster().name() + " does not end");
       }
     }
+    simulationRun.books().stream()
+        .filter(cluster -> writing(simulationRun, cluster))
+        .forEach(cluster -> requireStreaming(simulationRun, cluster));
     List<ClusterInvariantChecker> without =
         simulationRun.books().stream().filter(books -> !writing(simulationRun, books)).toList();
     if (without.isEmpty()) {
@@ -44,6 +49,28 @@ public enum FinalState {
       }
     }
     return LEFT_TO_AN_OPERATOR;
+  }
+
+  /** Only a node that may hold the only copy of acknowledged rows waits for an operator. */
+  private static void requireStreaming(SimulationRun run, ClusterInvariantChecker cluster) {
+    SimulatedServer primary = run.published(cluster.spec());
+    boolean allowsLoss = cluster.spec().cluster().policy().maxLossBytes() > 0;
+    for (String name : cluster.spec().names()) {
+      SimulatedServer server = run.server(name);
+      boolean inMaintenance =
+          run.recorded(cluster.spec()).node(name).filter(Node::maintenance).isPresent();
+      boolean excused =
+          inMaintenance
+              || cluster.wasChangedManually()
+              || (allowsLoss && run.isLeftToOperator(name));
+      if (server != primary
+          && !excused
+          && !(server.standby() && server.receiver().streamsFrom(primary))) {
+        throw new InvariantViolation(
+            "streams-again",
+            name + " does not stream from " + primary.name() + " after all faults have ended");
+      }
+    }
   }
 
   private static boolean writing(SimulationRun simulationRun, ClusterInvariantChecker books) {

@@ -3,6 +3,7 @@ package org.failoverdashboard.simulation.world;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,6 +67,7 @@ public final class SimulationRun
   private Consumer<SimulatedServer> atPromotion = server -> {};
   private long controlClockOffset;
   private long rows;
+  private final Set<String> leftToOperator = new HashSet<>();
   private boolean rejoins = true;
   private boolean ordering;
 
@@ -424,6 +426,11 @@ public final class SimulationRun
     rejoins = true;
   }
 
+  /** Whether an event has asked an operator to rebuild the node. */
+  boolean isLeftToOperator(String node) {
+    return leftToOperator.contains(node);
+  }
+
   boolean rejoins() {
     return rejoins;
   }
@@ -476,6 +483,9 @@ public final class SimulationRun
 
   private void happened(DomainEvent event) {
     simulationStats.event(event);
+    if (event.type().equals("node.rejoin_needed")) {
+      leftToOperator.add(String.valueOf(event.payload().get("node")));
+    }
     if (event.type().endsWith(".blocked")) {
       books.stream()
           .filter(kept ->

@@ -1,0 +1,88 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+
+/** Checks for nodes that do not return to the cluster without an operator. */
+public final class RecoveryChecks {
+  static final List<ReadinessCheck> ROWS =
+      List.of(
+          new ReadinessCheck(
+              "rejoin-failed",
+              LONG_WAY_BACK,
+              "the last run of the rejoin command for a node failed",
+              facts -> failedRejoins(facts.snapshot().observations()),
+              "{node} could not rejoin: {name}.",
+              "Fix the cause on its host. The command is retried automatically, or at once on request.",
+              null),
+          new ReadinessCheck(
+              "standby-diverged",
+              LONG_WAY_BACK,
+              "a standby has WAL that the primary lacks, or the primary was upgraded or restored",
+              facts -> divergedStandbys(facts.snapshot().observations()),
+              "{node} cannot follow the primary: {name}.",
+              "Save any rows that exist only there, then rebuild it. After a lossless failover, the rejoin command rewinds it automatically.",
+              null),
+          new ReadinessCheck(
+              "hba-invalid",
+              LONG_WAY_BACK,
+              "pg_hba.conf has an error that prevents a start",
+              ReadinessCheck.ofAll(Kind.HBA_ERROR),
+              "{node} would not start again because of an error in pg_hba.conf ({name}).",
+              "Correct the file and reload.",
+              "SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL"));
+
+  private RecoveryChecks() {}
+
+  /** Returns the problems that need no query, so that the checks can run as soon as they change. */
+  public static List<String> observedProblems(ClusterObservations observations) {
+    return Stream.concat(failedRejoins(observations), divergedStandbys(observations))
+        .map(Hit::name)
+        .toList();
+  }
+
+  private static Stream<Hit> failedRejoins(ClusterObservations observations) {
+    return observations.rejoinFailures().stream()
+        .map(failure -> new Hit(observations.cluster().node(failure.node()), failure.cause(), ""))
+        .filter(hit -> hit.node().filter(node -> !node.maintenance()).isPresent());
+  }
+
+  private static Stream<Hit> divergedStandbys(ClusterObservations observations) {
+    return observations.others().stream()
+        .flatMap(standby ->
+            divergence(observations, standby)
+                .map(cause -> new Hit(Optional.of(standby.node()), cause, ""))
+                .stream());
+  }
+
+  private static Optional<String> divergence(
+      ClusterObservations observations, NodeObservations standby) {
+    ServerState state = standby.lastKnown().filter(ServerState::inRecovery).orElse(null);
+    if (state == null) {
+      return Optional.empty();
+    }
+    if (observations.primaryDataReplaced()) {
+      return Optional.of("the primary was upgraded or restored");
+    }
+    ServerState primary = observations.primary().flatMap(NodeObservations::current).orElse(null);
+    if (primary == null) {
+      return Optional.empty();
+    }
+    if (!primary.systemIdentifier().equals(state.systemIdentifier())) {
+      return Optional.of("it has another system identifier");
+    }
+    return standby.current().isEmpty() || state.timeline() > primary.timeline()
+        ? Optional.empty()
+        : observations
+            .fork(standby)
+            .map(fork -> "it diverged on timeline %d at %s".formatted(fork.timeline(), fork.at()));
+  }
+}

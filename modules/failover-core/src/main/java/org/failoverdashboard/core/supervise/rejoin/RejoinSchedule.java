@@ -1,0 +1,134 @@
+package org.failoverdashboard.core.supervise.rejoin;
+
+import java.time.Duration;
+import org.failoverdashboard.common.time.Backoff;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the rejoin command runs next for one node. Thread-safe, because a command reports
+ * its end from its own thread.
+ */
+final class RejoinSchedule {
+  /** Lets the first writes on the new primary finish before a base backup competes with them. */
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
+
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+
+  /** Behind a firewall, a host that is back looks the same as one that is down. */
+  private static final Backoff RETRY_WHILE_COMMITS_WAIT =
+      new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(15));
+
+  /** What a probe shows of a node, from least to most. */
+  private enum Reachability {
+    NONE,
+    HOST,
+    SERVER
+  }
+
+  private long attempts;
+  private long delayStartNanos;
+  private long attemptStartNanos;
+  private @Nullable NodeId upstream;
+  private boolean recovering;
+  private boolean failed;
+  private Reachability lowestSinceAttempt = Reachability.SERVER;
+
+  RejoinSchedule(long nowNanos) {
+    delayStartNanos = nowNanos;
+  }
+
+  synchronized void observe(NodeObservations node) {
+    if (reachability(node).compareTo(lowestSinceAttempt) < 0) {
+      lowestSinceAttempt = reachability(node);
+    }
+  }
+
+  /**
+   * Counts an attempt and returns true if one is due. The backoff starts over when the
+   * circumstances of the last attempt no longer apply.
+   */
+  synchronized boolean startIfDue(
+      NodeObservations node, NodeObservations primary, boolean requested, long nowNanos) {
+    boolean returned = failed && reachability(node).compareTo(lowestSinceAttempt) > 0;
+    if (upstream != null && !wasAttemptedFor(primary)) {
+      attempts = 0;
+    }
+    if (requested || returned) {
+      attempts = 0;
+    } else if (nowNanos - delayStartNanos < delay(primary).toNanos()) {
+      return false;
+    }
+    attempts++;
+    delayStartNanos = nowNanos;
+    attemptStartNanos = nowNanos;
+    upstream = primary.node().id();
+    recovering = false;
+    failed = false;
+    lowestSinceAttempt = reachability(node);
+    return true;
+  }
+
+  synchronized void ended(boolean succeeded, long nowNanos) {
+    failed = !succeeded;
+    delayStartNanos = nowNanos;
+  }
+
+  synchronized boolean wasAttemptedFor(NodeObservations primary) {
+    return primary.node().id().equals(upstream);
+  }
+
+  /**
+   * Returns whether the last attempt may have started the node as a standby that is still
+   * recovering (PostgreSQL manual, 26.4.3). A retry would restart the copy indefinitely. A timeout
+   * does not change this result; a refused connection or a new primary does.
+   */
+  synchronized boolean isRecovering(
+      NodeObservations node, NodeObservations primary, long nowNanos) {
+    if (!wasAttemptedFor(primary)) {
+      return false;
+    }
+    FailureKind failure = node.failure().map(ProbeResult.Failed::kind).orElse(null);
+    boolean replaying =
+        SnapshotFactory.startedAsStandbySince(node, attemptStartNanos)
+            && node.current().map(ServerState::recovery).filter(it -> !it.complete()).isPresent();
+    if (replaying
+        || failure == FailureKind.STARTING_UP
+        || failure == FailureKind.STARTING_OR_STOPPING) {
+      recovering = true;
+      delayStartNanos = nowNanos;
+      return true;
+    }
+    // After a failed attempt, the host may have started the server as a primary.
+    boolean mayBePrimary =
+        failed
+            && SuccessorDetector.rejectsProbes(node)
+            && node.lastKnown().filter(ServerState::inRecovery).isEmpty();
+    return recovering
+        && failure != null
+        && !mayBePrimary
+        && reachability(node) != Reachability.HOST;
+  }
+
+  private Duration delay(NodeObservations primary) {
+    boolean commitsWait = failed && primary.writes().waitingSinceNanos() != null;
+    return attempts == 0
+        ? INITIAL_DELAY
+        : (commitsWait ? RETRY_WHILE_COMMITS_WAIT : RETRY).delay(attempts);
+  }
+
+  private static Reachability reachability(NodeObservations node) {
+    FailureKind failure = node.failure().map(ProbeResult.Failed::kind).orElse(null);
+    return switch (failure) {
+      case TIMED_OUT, UNROUTABLE, UNRESOLVED -> Reachability.NONE;
+      case REFUSED, RESET, BLOCKED -> Reachability.HOST;
+      case null, default -> Reachability.SERVER;
+    };
+  }
+}

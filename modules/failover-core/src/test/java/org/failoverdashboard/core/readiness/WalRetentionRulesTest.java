@@ -1,0 +1,60 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WalRetentionRulesTest {
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "1000,    ,     , ALTER SYSTEM SET wal_keep_size = '1000B'",
+        "1000,   0, 500B, ALTER SYSTEM SET wal_keep_size = '1000B'",
+        "1000,    , 1000B,",
+        "1000, 1MB,     ,",
+        "1000,    ,    0,",
+        "1000, 8GB, 1000B, ALTER SYSTEM RESET wal_keep_size",
+        "   0,    , 1000B, ALTER SYSTEM RESET wal_keep_size",
+        "   0,    ,  1GB,"
+      })
+  void appliesThePolicyUnlessAUserHasSetAValue(
+      long policyBytes,
+      @Nullable String inFile,
+      @Nullable String altered,
+      @Nullable String statement) {
+    Answers servers = new Answers(TestCluster.healthy());
+    if (inFile != null) {
+      servers.says("alpha", Kind.WAL_KEEP_ENTRY, inFile, "", "");
+    }
+    if (altered != null) {
+      servers.says("alpha", Kind.WAL_KEEP_ENTRY, altered, "auto", "");
+    }
+    Policy policy = Policy.DEFAULT.with(PolicyField.WAL_RETENTION_BYTES, policyBytes);
+
+    assertThat(WalRetentionRules.change(policy, servers.acts().servers().getFirst()))
+        .isEqualTo(Optional.ofNullable(statement));
+  }
+
+  @Test
+  void switchoverPlanGivesTheSizeOfAnUnavoidableCopy() {
+    Answers servers =
+        new Answers(TestCluster.healthy())
+            .withoutRejoinCommand()
+            .set("alpha", "data_checksums", "off")
+            .says("alpha", Kind.DATA_SIZE, "3000000000", "", "");
+
+    assertThat(servers.readiness().rewindMayFail(servers.cluster.node("beta"))).isTrue();
+    assertThat(SwitchoverRules.decide(servers.snapshot(), null, servers.readiness()).reason())
+        .containsPattern("a full copy \\(.* GB\\) after a failover or switchover");
+  }
+}

@@ -1,0 +1,61 @@
+package org.failoverdashboard.failover.internal.maintenance;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.failover.internal.servers.NodeSql;
+import org.failoverdashboard.failover.internal.servers.SlotNameStore;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * Gives a rebuilt standby its replication slot back. The setting is lost with its data directory.
+ */
+public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Changes nothing if the slot no longer exists, because a user may have dropped it. */
+  void restore(Node standby, Node primary) throws SQLException {
+    String slot = names.read().get(standby.id());
+    if (slot == null) {
+      return;
+    }
+    try {
+      if (isUnused(slot, primary)) {
+        connections.withNewConnection(standby, TIMEOUT, session -> setIfEmpty(session, slot));
+      }
+    } catch (SQLException error) {
+      throw new JobRun.StepException(
+          "The copy is complete, but %s does not use its slot %s: %s. Set primary_slot_name there, and cancel the job."
+              .formatted(standby.name(), slot, Sql.errorSummary(error)));
+    }
+  }
+
+  private boolean isUnused(String slot, Node primary) throws SQLException {
+    return connections.with(
+        primary,
+        TIMEOUT,
+        session ->
+            Sql.one(
+                session,
+                "select exists (select from pg_replication_slots where slot_name = ? and slot_type = 'physical' and not active)",
+                row -> row.getBoolean(1),
+                slot));
+  }
+
+  private static boolean setIfEmpty(Connection session, String slot) throws SQLException {
+    boolean empty = NodeSql.text(session, "show primary_slot_name").isEmpty();
+    if (empty) {
+      Sql.execute(
+          session,
+          Sql.one(
+              session,
+              "select format('alter system set primary_slot_name = %L', ?::text)",
+              row -> row.getString(1),
+              slot),
+          "select pg_reload_conf()");
+    }
+    return empty;
+  }
+}

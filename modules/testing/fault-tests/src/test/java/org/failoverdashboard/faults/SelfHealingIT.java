@@ -1,0 +1,115 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.failover.api.ClusterAssessment;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
+import org.failoverdashboard.lab.LabNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Two nodes with managed synchronous replication, remote_apply and the default {@code
+ * wal_keep_size}.
+ */
+@Timeout(180)
+@Tag("slow")
+@Tag("fault")
+class SelfHealingIT extends DedicatedLab {
+  private static final Actor USER = Actor.person("admin");
+
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan()
+        .asynchronous()
+        .nodes("eu", "us")
+        .observers("one")
+        .rejoins()
+        .parameters(Map.of("wal_keep_size", "0", "synchronous_commit", "remote_apply"))
+        .policy(
+            Policies.with(
+                Policies.quick(),
+                "synchronous_goal",
+                "node",
+                "on_no_standby",
+                "continue",
+                "wal_retention_bytes",
+                1L << 30));
+  }
+
+  @BeforeEach
+  void awaitProtection() {
+    lab.await("commits wait for the standby", () -> !standbyNames().isEmpty());
+  }
+
+  @Test
+  void retainsWalOnEveryNode() {
+    lab.await(
+        "the retention applies",
+        () ->
+            lab.cluster.nodes().stream()
+                .allMatch(node -> FaultLab.text(node, "show wal_keep_size").equals("1GB")));
+
+    assertThat(lab.told("node.wal_retention_changed")).hasSize(2);
+  }
+
+  @Test
+  void releasesCommitsThatWaitForReplayWhenNoNewConnectionIsPossible() {
+    LabNode standby = lab.standbys().getFirst();
+    String limit = "alter role " + lab.cluster.observer().user() + " connection limit ";
+    lab.execute(lab.primary(), limit + 0);
+    lab.execute(standby, "select pg_wal_replay_pause()");
+    try {
+      lab.await("the primary commits alone", () -> standbyNames().isEmpty());
+      lab.awaitWrite();
+    } finally {
+      lab.execute(standby, "select pg_wal_replay_resume()");
+      lab.execute(lab.primary(), limit + -1);
+    }
+    awaitProtection();
+  }
+
+  @Test
+  void showsAFailedRejoinAndAcceptsARetry() {
+    lab.await(
+        "a failover would be lossless",
+        () ->
+            lab.leader().observer().explanations().assessAll().values().stream()
+                .allMatch(ClusterAssessment::ready));
+    LabNode former = lab.primary();
+    lab.hosts().shut();
+    former.server().killHost();
+    LabNode promoted = lab.awaitFailoverFrom(former);
+    lab.await(
+        "readiness has the cause",
+        () ->
+            lab.leader()
+                .observer()
+                .explanations()
+                .assessAll()
+                .toString()
+                .contains("could not rejoin: no route to host"));
+
+    assertThatThrownBy(() -> jobs().retryRejoin(FaultLab.CLUSTER, promoted.name(), USER, "test"))
+        .hasMessageContaining("no failed rejoin");
+    jobs().retryRejoin(FaultLab.CLUSTER, former.name(), USER, "test");
+    lab.hosts().open();
+    lab.await("the former primary streams", () -> former.streamsFrom(promoted));
+    lab.await(
+        "the failure is cleared",
+        () -> lab.room.texts("select cause from rejoin_failure").isEmpty());
+  }
+
+  private MaintenanceJobService jobs() {
+    return lab.leader().observer().maintenanceJobs();
+  }
+
+  private String standbyNames() {
+    return FaultLab.text(lab.primary(), "show synchronous_standby_names");
+  }
+}
