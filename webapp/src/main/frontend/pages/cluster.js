@@ -117,6 +117,7 @@ const standsBy = ({ nodes: all }) => all.some(({ state }) => state === "STREAMIN
 const dialogs = {
   ...Object.fromEntries(["switchover", "failover", "adopt", "commit-alone", "drill"].map((kind) => [kind, new Order(kind, tells, kind === "switchover" ? elsewhere : undefined)])),
   set: new SetSwitchover(tells), pause: new Pause(tells), maintenance: new Maintenance(tells), "take-over": new TakeOver(tells),
+  ...Object.fromEntries(["rejoin", "rebuild"].map((action) => [action, { open: (node) => node && jobs?.open(latest, action, node) }])),
 };
 
 /** An address may ask for a dialog, and for the node that it is about, ?do=maintenance&node=billing-iad: opened once. */

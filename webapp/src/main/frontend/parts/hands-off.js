@@ -2,6 +2,7 @@
 
 import { moment } from "../frame/frame.js";
 import { h } from "../lib/dom.js";
+import { ask } from "../lib/links.js";
 import { maintained, toMaintain } from "../lib/nodes.js";
 import { written } from "../lib/past.js";
 import { setting } from "../lib/settings.js";
@@ -27,17 +28,36 @@ function ending(dialog, kind) {
 
 /** Dialog that pauses or resumes a cluster. */
 export class Pause extends Reasoned {
+  #preview = null;
+
   /** @param cluster returns the current cluster state */
   constructor(cluster) {
     super("pause", cluster);
   }
 
+  open() {
+    this.#preview = null;
+    super.open();
+  }
+
+  #effectOfResume(cluster) {
+    if (!this.#preview) this.#loadPreview(cluster);
+    const { summary, fails_over: failsOver } = this.#preview;
+    return h("p", { class: "wide", "data-key": "preview", "aria-live": "polite" }, failsOver ? h("b", null, summary) : summary);
+  }
+
+  async #loadPreview(cluster) {
+    const preview = (this.#preview = { summary: "Checking whether a failover would start …" });
+    Object.assign(preview, await ask(`${clusterRest(cluster)}/resume-preview`).catch(({ message }) => ({ summary: `A failover may start. The check failed: ${message}` })));
+    this.draw();
+  }
+
   told(cluster) {
     const does = cluster.paused ? "Resume automatic actions" : "Pause automatic actions";
-    const { fields, until } = cluster.paused ? {} : ending(this, "pause");
+    const { fields, until } = cluster.paused ? { fields: this.#effectOfResume(cluster) } : ending(this, "pause");
     return {
       fields, body: { until }, does, title: `${does}: ${cluster.name}`, rest: `${clusterRest(cluster)}/${cluster.paused ? "resume" : "pause"}`,
-      means: cluster.paused && cluster.diagnosis?.kind === "PRIMARY_DEAD" ? "The primary is down. Resuming starts a failover immediately if the policy allows it. Check the possible data loss on this page first." : cluster.paused ? "Automatic actions resume according to the policy. If Patroni manages the cluster, Patroni is resumed too." : "Monitoring continues, but the primary cannot be replaced, automatically or manually, until you resume. If Patroni manages the cluster, Patroni is paused too. CloudNativePG is not paused.",
+      means: cluster.paused ? "Automatic actions resume according to the policy. If Patroni manages the cluster, Patroni is resumed too." : "Monitoring continues, but the primary cannot be replaced, automatically or manually, until you resume. If Patroni manages the cluster, Patroni is paused too. CloudNativePG is not paused.",
     };
   }
 }

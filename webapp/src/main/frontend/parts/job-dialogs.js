@@ -71,6 +71,15 @@ export class Rebuild extends Planned {
   }
 }
 
+export class RetryRejoin extends Reasoned {
+  told({ base, value: node }) {
+    return {
+      title: `Retry the rejoin of ${node}`, does: "Retry now", rest: `${base}/nodes/${encodeURIComponent(node)}/rejoin`, body: {},
+      means: "The rejoin command runs again without waiting for the next automatic attempt.",
+    };
+  }
+}
+
 export class JobAction extends Reasoned {
   told({ base, action, value: id }) {
     const [does, means] = action === "resume"

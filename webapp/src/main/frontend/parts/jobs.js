@@ -5,12 +5,13 @@ import { moment } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, path } from "../lib/links.js";
 import { mayAct, mayChange } from "../lib/rights.js";
-import { JobAction, Rebuild, Restart } from "./job-dialogs.js";
+import { JobAction, Rebuild, Restart, RetryRejoin } from "./job-dialogs.js";
 
 const ACTIVE_POLL_MS = 1_000;
 /** An edited configuration file produces no event. */
 const IDLE_POLL_MS = 30_000;
 const FINISHED_VISIBLE_MS = 86_400_000;
+const DIALOGS = { restart: Restart, rebuild: Rebuild, rejoin: RetryRejoin, cancel: JobAction, resume: JobAction };
 const KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
 const LOOKS = {
   PENDING: { word: "Pending", icon: "empty", tone: "idle" },
@@ -27,6 +28,8 @@ export class Jobs {
   #holder;
   #soon;
   #cluster;
+  #dialogs = {};
+  #subject;
   #jobs = [];
   #versions = [];
   #error = null;
@@ -38,13 +41,14 @@ export class Jobs {
   constructor(holder, soon) {
     this.#holder = holder;
     this.#soon = soon;
-    const types = { restart: Restart, rebuild: Rebuild, cancel: JobAction, resume: JobAction };
-    const dialogs = {};
-    let subject;
-    on("click", "[data-job-action]", ({ dataset: { jobAction: action }, value }) => {
-      subject = { cluster: this.#cluster, base: this.#base(), action, value };
-      (dialogs[action] ??= new types[action](`job-${action}`, () => subject)).open();
-    }, holder);
+    on("click", "[data-job-action]", ({ dataset, value }) => this.open(this.#cluster, dataset.jobAction, value), holder);
+  }
+
+  /** @param value the name of a node, or the id of a job */
+  open(cluster, action, value) {
+    this.#cluster = cluster;
+    this.#subject = { cluster, base: this.#base(), action, value };
+    (this.#dialogs[action] ??= new DIALOGS[action](`job-${action}`, () => this.#subject)).open();
   }
 
   draw(cluster, events, now) {

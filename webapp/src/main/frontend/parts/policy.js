@@ -35,6 +35,7 @@ const KNOWN = {
   keep_raw_days: ["Raw sample retention", kept],
   keep_minutes_days: ["Per-minute sample retention", kept],
   keep_hours_days: ["Hourly sample retention", kept],
+  wal_retention_bytes: ["WAL retention", (value) => (value === 0 ? "not managed" : bytes(value))],
   slot_limit_bytes: ["Slot limit", (value) => (value === 0 ? "no limit" : `${bytes(value)} of WAL`)],
 };
 

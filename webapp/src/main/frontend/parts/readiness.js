@@ -16,8 +16,12 @@ const SEVERITY = {
   WORTH_KNOWING: { word: "Advice", icon: "unknown", tone: "idle" },
 };
 
+/** Findings about a node that needs an operator now. They are shown outside the collapsed list. */
+const URGENT = new Set(["rejoin-failed", "standby-diverged", "wal-gone"]);
+
 /** The collapsed findings below the verdict on the cluster page. */
 export const readiness = (item) => [
+  item.findings.some(isUrgent) && findings({ ...item, findings: item.findings.filter(isUrgent) }, true),
   h("details", { "data-key": "readiness", "data-ready": String(item.ready) }, h("summary", null, "Readiness checks", count(item)), findings(item, true)),
 ];
 
@@ -26,6 +30,8 @@ export const listed = (item) => [
   h("p", { "data-key": "state" }, badge(verdictLook(item)), " ", ended(item.verdict.reason)),
   findings(item, false),
 ];
+
+const isUrgent = ({ check }) => URGENT.has(check);
 
 const count = ({ findings: all, ready }) => h("span", { class: "quiet" }, ready === null ? " not run yet" : ` ${plural(all.length, "finding")} in the last run`);
 
@@ -36,11 +42,14 @@ const findings = ({ cluster, findings: all }, forms) =>
 /** Findings that a dialog on the cluster page fixes, with the button label. */
 const DIALOGS = {
   "commits-wait": ["commit-alone", () => "Commit without a standby …"],
+  "rejoin-failed": ["rejoin", () => "Retry now …"],
+  "standby-diverged": ["rebuild", (node) => `Rebuild ${node} …`],
+  "wal-gone": ["rebuild", (node) => `Rebuild ${node} …`],
   "held-elsewhere": ["take-over", () => "Take over …"],
   "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
 };
 /** Findings that are fixed in the inventory. */
-const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes"]);
+const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
 
 /** Returns a link to the fix; false if there is none or the user lacks the permission. */
 function help({ check, node }, cluster, forms) {
