@@ -38,6 +38,9 @@ final class PrimaryVerifier {
   private boolean passedPosition;
   private boolean deliberate;
 
+  /** A pause in response to lost data must not make that loss look deliberate. */
+  private @Nullable Instant classifiedStart;
+
   /** The last state before a deliberate change, which the observations no longer have. */
   private @Nullable ServerState beforeChange;
 
@@ -47,6 +50,7 @@ final class PrimaryVerifier {
     rejectedStart = null;
     passedPosition = false;
     deliberate = false;
+    classifiedStart = null;
     beforeChange = null;
   }
 
@@ -69,7 +73,10 @@ final class PrimaryVerifier {
       reset();
       return seen.after(probe);
     }
-    deliberate |= looksDeliberate(seen, state);
+    deliberate |=
+        isUpgradedOrRestored(seen, state)
+            || (!state.startedAt().equals(classifiedStart) && isUnderManualControl(seen));
+    classifiedStart = state.startedAt();
     if (deliberate && restarted) {
       beforeChange = before;
     }
@@ -83,15 +90,19 @@ final class PrimaryVerifier {
             new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
   }
 
-  /** A lost or outdated volume has neither a later major version nor a later timeline. */
-  private static boolean looksDeliberate(ClusterObservations observations, ServerState primary) {
+  private static boolean isUnderManualControl(ClusterObservations observations) {
     return observations.cluster().paused()
-        || observations.primary().orElseThrow().node().maintenance()
-        || standbys(observations)
-            .map(PrimaryVerifier::last)
-            .allMatch(standby ->
-                primary.versionNumber() / 10_000 > standby.versionNumber() / 10_000
-                    || primary.timeline() > standby.timeline());
+        || observations.primary().orElseThrow().node().maintenance();
+  }
+
+  /** A lost or outdated volume has neither a later major version nor a later timeline. */
+  private static boolean isUpgradedOrRestored(
+      ClusterObservations observations, ServerState primary) {
+    return standbys(observations)
+        .map(PrimaryVerifier::last)
+        .allMatch(standby ->
+            primary.versionNumber() / 10_000 > standby.versionNumber() / 10_000
+                || primary.timeline() > standby.timeline());
   }
 
   /**

@@ -123,4 +123,19 @@ class PrimaryVerifierTest {
       assertThat(seen.primary().orElseThrow().lastKnown().isEmpty()).isEqualTo(deliberate);
     }
   }
+
+  @Test
+  void maintenanceAppliesOnlyToLaterRestarts() {
+    assertThat(accepts(1, "8", 1, "0/F00")).isFalse();
+    seen =
+        seen.with(
+            seen.cluster()
+                .withNodesInMaintenance(Set.of(seen.primary().orElseThrow().node().id())));
+
+    assertThat(accepts(1, "8", 1, "0/F00")).isFalse();
+    assertThat(seen.primaryDataReplaced()).isFalse();
+
+    assertThat(accepts(2, "8", 1, "0/F00")).isFalse();
+    assertThat(seen.primaryDataReplaced()).isTrue();
+  }
 }

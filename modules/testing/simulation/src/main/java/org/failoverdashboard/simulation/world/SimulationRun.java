@@ -458,7 +458,9 @@ public final class SimulationRun
                 seen.observations()
                     .primary()
                     .flatMap(NodeObservations::failure)
-                    .filter(it -> it.kind() == FailureKind.DATA_MISSING)
+                    .filter(it ->
+                        it.kind() == FailureKind.DATA_MISSING
+                            || it.kind() == FailureKind.DATA_REPLACED)
                     .isPresent());
     return rejected
         ? cluster.spec().names().stream()
