@@ -112,6 +112,11 @@ public interface FailoverRepository extends FailoverLog {
   String intendFollow(Cluster cluster, Node standby, long token) throws FailoverLogException;
 
   /**
+   * Records that a standby streams from the published primary. Fails like {@link #intendFollow}.
+   */
+  void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException;
+
+  /**
    * Returns whether the standby was unavailable when this primary was replaced, and has been
    * neither repointed nor promoted since.
    */

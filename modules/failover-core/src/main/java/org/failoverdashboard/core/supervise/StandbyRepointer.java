@@ -62,9 +62,6 @@ final class StandbyRepointer {
   /** Standbys whose upstream is intentional, with the term in which that was checked. */
   private final Map<NodeId, Long> meant = new ConcurrentHashMap<>();
 
-  /** Cascading standbys still to be repointed. Kept here, because the stored intent hides them. */
-  private final Set<NodeId> missed = ConcurrentHashMap.newKeySet();
-
   /** Standbys with a valid upstream that were already given time to connect. */
   private final Set<NodeId> connecting = ConcurrentHashMap.newKeySet();
 
@@ -90,7 +87,7 @@ final class StandbyRepointer {
     attempts.keySet().retainAll(ids);
     lastMessages.keySet().retainAll(ids);
     connecting.retainAll(ids);
-    missed.retainAll(ids);
+
     if (!supervisorContext.leadership().leading()) {
       return false;
     }
@@ -255,11 +252,9 @@ final class StandbyRepointer {
       throws FailoverLogException {
     Cluster cluster = cascade.cluster().cluster();
     NodeId node = cascade.node().id();
-    if (missed.contains(node)) {
-      return true;
-    }
+
     if (supervisorContext.records().missedReplacement(cluster.id(), feeder.id(), node)) {
-      return missed.add(node);
+      return true;
     }
     meant.put(node, cluster.term());
     return false;
@@ -278,7 +273,7 @@ final class StandbyRepointer {
             && supervisorContext
                 .records()
                 .missedReplacement(cluster.id(), other.node().id(), node.id())) {
-          supervisorContext.records().intendFollow(cluster, node, token);
+          supervisorContext.records().confirmFollow(cluster, node, token);
           break;
         }
       }

@@ -188,6 +188,11 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
+  public void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
+    recorded("confirm " + standby.name(), token);
+  }
+
+  @Override
   public String lastUpstream(Node standby) {
     return lastUpstream;
   }

@@ -175,7 +175,6 @@ class StandbyRepointerTest {
         .isEqualTo("gamma was unavailable when alpha was replaced, and was repointed to beta");
   }
 
-  /** The intent is recorded by then, and says no more that it was away. */
   @Test
   void retriesAFailedCascadeRepoint() {
     room.seen = cascading();
@@ -183,7 +182,6 @@ class StandbyRepointerTest {
     room.servers.failing.add("follow gamma");
     tendFromTheStart();
     room.servers.failing.clear();
-    room.records.away.clear();
 
     room.advance(Duration.ofSeconds(5));
     tend();
@@ -216,7 +214,7 @@ class StandbyRepointerTest {
     room.seen = failedOver().streams("alpha", 2000, 2, "beta").streams("gamma", 2000, 2, "beta");
 
     assertThat(tend()).isFalse();
-    assertThat(room.records.log).containsExactly("intend to point gamma");
+    assertThat(room.records.log).containsExactly("confirm gamma");
     tend();
     room.seen = cascading();
     tendFromTheStart();

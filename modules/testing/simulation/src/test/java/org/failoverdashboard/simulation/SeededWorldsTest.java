@@ -78,4 +78,9 @@ final class SeededWorldsTest {
   void worldsThatFailedBeforeDoNotFailAgain(long seed) {
     assertThatCode(() -> RandomSimulationRun.run(seed)).doesNotThrowAnyException();
   }
+
+  @Test
+  void repointsAStandbyAfterTheInstanceFailedFollowingItsIntent() {
+    assertThatCode(() -> RandomSimulationRun.runManaged(123)).doesNotThrowAnyException();
+  }
 }

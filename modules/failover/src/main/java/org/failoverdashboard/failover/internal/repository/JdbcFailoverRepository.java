@@ -117,15 +117,16 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   private static final String INTEND_FOLLOW =
       LeaseGuardedStatements.HELD
           + """
-          insert into lost_standby (cluster_id, term, node_id, observer, token)
-          select cluster.id, cluster.term, ?, ?, held.token from held, cluster
+          insert into lost_standby (cluster_id, term, node_id, observer, token, confirmed)
+          select cluster.id, cluster.term, ?, ?, held.token, ? from held, cluster
           where cluster.id = ? and cluster.term = ? and not cluster.paused
             and cluster.primary_node <> ?
             and not exists (
               select from failover where cluster_id = cluster.id and state = 'RUNNING')
           on conflict (cluster_id, term, node_id) do update
             set observer = excluded.observer, token = excluded.token,
-                intended_at = clock_timestamp()
+                intended_at = clock_timestamp(),
+                confirmed = lost_standby.confirmed or excluded.confirmed
           """;
 
   /** Ids are UUIDv7: a node with a later one was added after that failover. */
@@ -143,7 +144,7 @@ public final class JdbcFailoverRepository implements FailoverRepository {
         and not exists (
           select from lost_standby since
           where since.cluster_id = missed.cluster_id and since.term >= missed.term
-            and node_id = standby.id)
+            and node_id = standby.id and confirmed)
       """;
 
   private static final String CLUSTER_UNCHANGED =
@@ -371,11 +372,22 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   @Override
   public String intendFollow(Cluster cluster, Node standby, long token)
       throws FailoverLogException {
+    recordFollow(cluster, standby, false, token);
+    return lastUpstream(standby);
+  }
+
+  @Override
+  public void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
+    recordFollow(cluster, standby, true, token);
+  }
+
+  private void recordFollow(Cluster cluster, Node standby, boolean confirmed, long token)
+      throws FailoverLogException {
     UUID node = standby.id().value();
     UUID id = cluster.id().value();
-    int intended = change(cluster, INTEND_FOLLOW, token, node, observer, id, cluster.term(), node);
-    requireOne(intended, notOurs(cluster));
-    return lastUpstream(standby);
+    int rows =
+        change(cluster, INTEND_FOLLOW, token, node, observer, confirmed, id, cluster.term(), node);
+    requireOne(rows, notOurs(cluster));
   }
 
   @Override

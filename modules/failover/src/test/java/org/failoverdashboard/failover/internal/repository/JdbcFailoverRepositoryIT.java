@@ -572,6 +572,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(repository.missedReplacement(orders, old.id(), added)).as("since").isFalse();
 
     repository.intendFollow(cluster().withTerm(claim.term(), heir.id()), spare, first.token());
+    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isTrue();
+    repository.confirmFollow(cluster().withTerm(claim.term(), heir.id()), spare, first.token());
     assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isFalse();
   }
 

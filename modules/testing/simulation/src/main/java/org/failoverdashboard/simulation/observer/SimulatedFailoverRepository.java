@@ -234,6 +234,11 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
+  public void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
+    change(tables -> sql.confirmFollow(tables, cluster, standby, holder, token));
+  }
+
+  @Override
   public String lastUpstream(Node standby) throws FailoverLogException {
     try {
       return read(tables -> ControlStatements.lastUpstream(tables.clusters(), standby));

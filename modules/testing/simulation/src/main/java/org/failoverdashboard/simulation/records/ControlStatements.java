@@ -199,6 +199,15 @@ public final class ControlStatements {
         && correct(tables, cluster, FailoverStep.REPOINT, standby, holder, token);
   }
 
+  public boolean confirmFollow(
+      ControlTables tables, Cluster cluster, Node standby, String holder, long token) {
+    boolean recorded = intendFollow(tables, cluster, standby, holder, token);
+    if (recorded) {
+      tables.confirmFollow(standby.id(), cluster.term());
+    }
+    return recorded;
+  }
+
   private boolean correct(
       ControlTables tables,
       Cluster cluster,

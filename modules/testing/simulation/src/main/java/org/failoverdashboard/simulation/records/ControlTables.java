@@ -133,9 +133,11 @@ public final class ControlTables {
     corrections.add(new Correction(cluster, step, node));
     if (step == FailoverStep.FENCE) {
       fenced.put(node, cluster);
-    } else if (step == FailoverStep.REPOINT) {
-      pointed.put(node, cluster(cluster).term());
     }
+  }
+
+  void confirmFollow(NodeId standby, long term) {
+    pointed.put(standby, term);
   }
 
   /** 0 where it never was. */
