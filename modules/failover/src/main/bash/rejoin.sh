@@ -1316,6 +1316,7 @@ if [ -n "$is_copied" ] && ! finds_wal; then
   find_disks # the rewind may have brought tablespaces
 fi
 if [ -z "$is_copied" ]; then
+  identify >/dev/null || die "$primary stopped responding during the rejoin. The server stays stopped until the next attempt."
   room=$(missing_room)
   room=${room:-$(missing_space)}
   [ -z "$room" ] || die "pg_rewind cannot rejoin the server, and $room. The server stays stopped."

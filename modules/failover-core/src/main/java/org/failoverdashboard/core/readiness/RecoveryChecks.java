@@ -50,9 +50,13 @@ public final class RecoveryChecks {
   }
 
   private static Stream<Hit> failedRejoins(ClusterObservations observations) {
-    return observations.rejoinFailures().stream()
-        .map(failure -> new Hit(observations.cluster().node(failure.node()), failure.cause(), ""))
-        .filter(hit -> hit.node().filter(node -> !node.maintenance()).isPresent());
+    return observations.cluster().nodes().stream()
+        .filter(node -> !node.maintenance())
+        .flatMap(node ->
+            observations
+                .rejoinFailure(node)
+                .map(cause -> new Hit(Optional.of(node), cause, ""))
+                .stream());
   }
 
   private static Stream<Hit> divergedStandbys(ClusterObservations observations) {

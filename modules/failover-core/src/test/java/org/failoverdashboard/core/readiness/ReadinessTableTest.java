@@ -419,7 +419,12 @@ class ReadinessTableTest {
             it -> it.set("beta", "wal_keep_size", "64").set("beta", "max_wal_size", "1024"),
             "wal-retention-low"),
         new Case(it -> it.says("beta", Kind.HBA_ERROR, "line 1", "", ""), "hba-invalid beta"),
-        new Case(it -> it.rejoinFails("beta"), "rejoin-failed beta"),
+        new Case(it -> it.rejoinFails("beta")),
+        new Case(
+            _ ->
+                new Answers(TestCluster.healthy().joined("delta").receivesNothing("delta", 1000))
+                    .rejoinFails("delta"),
+            "rejoin-failed delta"),
         new Case(
             _ -> new Answers(TestCluster.healthy().joined("delta").stranger("delta", 1000)),
             "standby-diverged delta"),

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.supervise.rejoin;
 
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -17,6 +18,11 @@ public interface RejoinAction {
    * @param outdated whether the script refused to run because it cannot save the diverged WAL
    */
   record Result(boolean succeeded, String output, boolean outdated) {
+    /** Lines that PostgreSQL's programs print after the error itself. */
+    private static final Pattern FOLLOW_UP =
+        Pattern.compile(
+            "^\\t|^(HINT|DETAIL):|^pg_\\w+: (hint:|detail:|removing |changes to tablespace)");
+
     public Result(boolean succeeded, String output) {
       this(succeeded, output, false);
     }
@@ -29,7 +35,7 @@ public interface RejoinAction {
       String line =
           output
               .lines()
-              .filter(it -> !it.isBlank())
+              .filter(it -> !it.isBlank() && !FOLLOW_UP.matcher(it).find())
               .reduce((_, last) -> last)
               .orElse("the command printed no error");
       return line.strip().replaceAll("^rejoin: |\\p{Cntrl}|\\.$", "");

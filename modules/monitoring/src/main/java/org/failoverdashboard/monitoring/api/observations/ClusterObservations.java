@@ -74,7 +74,14 @@ public record ClusterObservations(
   public Optional<String> rejoinFailure(Node node) {
     for (RejoinFailure failure : rejoinFailures) {
       if (failure.node().equals(node.id())) {
-        return Optional.of(failure.cause());
+        // The stored failure is cleared up to a second after the node streams.
+        boolean streaming =
+            node(node.id())
+                .flatMap(NodeObservations::current)
+                .map(ServerState::receiver)
+                .filter(it -> it.streaming())
+                .isPresent();
+        return streaming ? Optional.empty() : Optional.of(failure.cause());
       }
     }
     return Optional.empty();
