@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpResponse;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -128,11 +130,14 @@ final class FourEyesIT {
 
   private static void awaitDead() throws Exception {
     String dry = "{\"reason\":\"to see\",\"dry_run\":true}";
-    SYSTEM.await(
-        "that a failover is possible",
-        () ->
-            Optional.of(ann.rest("POST", "/clusters/catalog/failover", dry).body())
-                .filter(said -> said.contains("\"FAIL_OVER\"")));
+    AtomicReference<String> preview = new AtomicReference<>("");
+    Eventually.holds(
+        () -> "a failover is possible: " + preview.get(),
+        Eventually.TIMEOUT,
+        () -> {
+          preview.set(ann.rest("POST", "/clusters/catalog/failover", dry).body());
+          return preview.get().contains("\"FAIL_OVER\"");
+        });
   }
 
   private static void awaitState(String id, String state) throws Exception {

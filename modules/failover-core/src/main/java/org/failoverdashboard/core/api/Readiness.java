@@ -2,6 +2,7 @@ package org.failoverdashboard.core.api;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -64,6 +65,20 @@ public record Readiness(
         primary,
         watchedOnly,
         findings.stream().filter(it -> !it.check().equals(check)).toList());
+  }
+
+  /**
+   * Returns this result without the primary's unavailability, which is no obstacle to replacing it.
+   */
+  public Readiness afterPrimaryFailure() {
+    return new Readiness(
+        askedAt,
+        askedNanos,
+        primary,
+        watchedOnly,
+        findings.stream()
+            .filter(it -> !(it.check().equals("no-sign-in") && Objects.equals(it.node(), primary)))
+            .toList());
   }
 
   /** Returns whether that check prevents detaching a standby. */

@@ -50,4 +50,13 @@ public interface PreflightChecks {
 
   /** Queries the servers, unless that was done a moment ago. */
   Readiness checkNow(ClusterObserved seen) throws InterruptedException;
+
+  /**
+   * Returns the result for the preview of a manual failover. The periodic checks stop while the
+   * primary is down, so blocked standbys are inspected again: they may have been started or
+   * repaired since.
+   */
+  default Readiness forManualFailover(ClusterObserved observed) throws InterruptedException {
+    return cached(observed.observations().cluster().id());
+  }
 }

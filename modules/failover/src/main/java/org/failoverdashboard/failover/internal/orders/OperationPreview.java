@@ -75,8 +75,10 @@ public final class OperationPreview implements DefaultOperationService.Preview {
       }
     }
     return switch (request.kind()) {
-      case SWITCHOVER -> SwitchoverRules.decide(snapshot, target, asked(seen), request.lifts());
-      case DRILL -> SwitchoverRules.drill(snapshot, target, asked(seen), request.lifts());
+      case SWITCHOVER ->
+          SwitchoverRules.decide(snapshot, target, readiness(seen, request), request.lifts());
+      case DRILL ->
+          SwitchoverRules.drill(snapshot, target, readiness(seen, request), request.lifts());
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
           ReadinessRules.permitted(
@@ -86,7 +88,7 @@ public final class OperationPreview implements DefaultOperationService.Preview {
               snapshot.withRequest(
                   new ManualFailoverRequest(
                       by, checked.reason(), target, Set.copyOf(request.lifts()))),
-              preflightChecks.cached(cluster.id()));
+              readiness(seen, request));
     };
   }
 
@@ -107,9 +109,12 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     }
   }
 
-  private Readiness asked(ClusterObserved seen) {
+  private Readiness readiness(ClusterObserved seen, Request request) {
     try {
-      return preflightChecks.checkNow(seen);
+      return switch (request.kind()) {
+        case FAILOVER -> preflightChecks.forManualFailover(seen);
+        default -> preflightChecks.checkNow(seen);
+      };
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
       return preflightChecks.cached(seen.observations().cluster().id());

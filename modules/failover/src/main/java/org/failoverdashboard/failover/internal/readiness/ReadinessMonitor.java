@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -336,6 +337,33 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return lately.isPresent()
         ? lately.get()
         : check(seen, node -> inspector.inspectQuickly(node, seen));
+  }
+
+  @Override
+  public Readiness forManualFailover(ClusterObserved observed) throws InterruptedException {
+    Readiness last = cached(id(observed));
+    if (!observed.diagnosis().kind().primaryLost()) {
+      return last;
+    }
+    Cluster cluster = observed.observations().cluster();
+    Predicate<Node> blocked =
+        node ->
+            !node.id().equals(cluster.primary())
+                && last.standbyBlocker(node, Finding.Severity::forbidsFailover).isPresent();
+    if (last.watchedOnly() || cluster.nodes().stream().noneMatch(blocked)) {
+      return last.afterPrimaryFailure();
+    }
+    List<ServerInspection> earlier =
+        ownership(cluster.id()).map(OwnershipResolver::servers).orElse(List.of());
+    Function<Node, ServerInspection> inspection =
+        node ->
+            earlier.stream()
+                .filter(server -> server.node().equals(node) && !blocked.test(node))
+                .findFirst()
+                .orElseGet(() -> inspector.inspect(node, observed));
+    OwnershipResolver servers = ownership(cluster, inspection, UnaryOperator.identity());
+    return ReadinessTable.of(situation.apply(observed), deploymentFacts.get(), servers, time.now())
+        .afterPrimaryFailure();
   }
 
   /** A newly configured Patroni takes effect before the next check. */

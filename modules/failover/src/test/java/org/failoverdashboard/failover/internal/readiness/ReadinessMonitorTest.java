@@ -164,6 +164,20 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
+  void manualFailoverInspectsBlockedStandbysAgain() throws InterruptedException {
+    watch.checkDueClusters();
+    asked.clear();
+    diagnosed = Kind.PRIMARY_DEAD;
+    wrongPasswords.add("beta");
+
+    assertThat(watch.forManualFailover(seen()).findings())
+        .extracting(Finding::check)
+        .contains("password-refused")
+        .doesNotContain("no-sign-in");
+    assertThat(asked).containsExactly("beta");
+  }
+
+  @Test
   void skipsChecksWhilePrimaryIsLost() {
     diagnosed = Kind.PRIMARY_SUSPECTED;
 
