@@ -1,6 +1,5 @@
 package org.failoverdashboard.faults;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
@@ -8,6 +7,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +22,15 @@ import org.junit.jupiter.api.Timeout;
 @Tag("fault")
 class SelfHealingIT extends DedicatedLab {
   private static final Actor USER = Actor.person("admin");
+  private static final Policy POLICY =
+      Policies.with(
+          Policies.quick(),
+          "synchronous_goal",
+          "node",
+          "on_no_standby",
+          "continue",
+          "wal_retention_bytes",
+          1L << 30);
 
   @Override
   FaultLab.Plan plan() {
@@ -31,15 +40,7 @@ class SelfHealingIT extends DedicatedLab {
         .observers("one")
         .rejoins()
         .parameters(Map.of("wal_keep_size", "0", "synchronous_commit", "remote_apply"))
-        .policy(
-            Policies.with(
-                Policies.quick(),
-                "synchronous_goal",
-                "node",
-                "on_no_standby",
-                "continue",
-                "wal_retention_bytes",
-                1L << 30));
+        .policy(POLICY);
   }
 
   @BeforeEach
@@ -49,13 +50,20 @@ class SelfHealingIT extends DedicatedLab {
 
   @Test
   void retainsWalOnEveryNode() {
+    lab.policy(Policies.with(POLICY, "wal_retention_bytes", 2L << 30));
+
     lab.await(
         "the retention applies",
         () ->
             lab.cluster.nodes().stream()
-                .allMatch(node -> FaultLab.text(node, "show wal_keep_size").equals("1GB")));
-
-    assertThat(lab.told("node.wal_retention_changed")).hasSize(2);
+                .allMatch(node -> FaultLab.text(node, "show wal_keep_size").equals("2GB")));
+    lab.await(
+        "each change is recorded once",
+        () ->
+            lab.told("node.wal_retention_changed").stream()
+                    .filter(event -> event.reason().contains((2L << 30) + "B"))
+                    .count()
+                == 2);
   }
 
   @Test

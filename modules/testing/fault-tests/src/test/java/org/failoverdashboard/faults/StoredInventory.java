@@ -34,6 +34,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.domain.DeclaredRouting;
@@ -161,22 +162,25 @@ final class StoredInventory extends FixedInventory {
 
   private static Cluster newest(Cluster read, List<Cluster> known) {
     return known.stream()
-        .filter(old -> old.id().equals(read.id()) && old.term() > read.term())
+        .filter(old -> old.id().equals(read.id()))
         .findFirst()
-        .map(old -> in(read, old.term(), old.primary()))
+        .map(old ->
+            (old.term() > read.term() ? in(read, old.term(), old.primary()) : read)
+                .withLatest(old.quorum()))
         .orElse(read);
   }
 
   private static Cluster in(Cluster cluster, long term, @Nullable NodeId primary) {
     return new Cluster(
-        cluster.id(),
-        cluster.name(),
-        cluster.policy(),
-        cluster.nodes(),
-        term,
-        primary,
-        cluster.paused(),
-        cluster.version());
+            cluster.id(),
+            cluster.name(),
+            cluster.policy(),
+            cluster.nodes(),
+            term,
+            primary,
+            cluster.paused(),
+            cluster.version())
+        .withLatest(cluster.quorum());
   }
 
   private List<Cluster> read() throws SQLException {
@@ -184,7 +188,8 @@ final class StoredInventory extends FixedInventory {
         PreparedStatement statement =
             connection.prepareStatement(
                 "select id, name, policy, term, primary_node, paused, version, patroni, client_routing,"
-                    + " cloudnativepg from cluster");
+                    + " cloudnativepg, quorum_revision, quorum_primary, quorum_timeline,"
+                    + " quorum_standbys, quorum_settled from cluster");
         ResultSet row = statement.executeQuery()) {
       List<Cluster> read = new ArrayList<>();
       while (row.next()) {
@@ -202,17 +207,28 @@ final class StoredInventory extends FixedInventory {
         }
         read.add(
             new Cluster(
-                new ClusterId(row.getObject(1, UUID.class)),
-                row.getString(2),
-                policy(row.getString(3)),
-                nodes(connection, row.getObject(1, UUID.class)),
-                row.getLong(4),
-                primary == null ? null : new NodeId(primary),
-                row.getBoolean(6),
-                row.getLong(7)));
+                    new ClusterId(row.getObject(1, UUID.class)),
+                    row.getString(2),
+                    policy(row.getString(3)),
+                    nodes(connection, row.getObject(1, UUID.class)),
+                    row.getLong(4),
+                    primary == null ? null : new NodeId(primary),
+                    row.getBoolean(6),
+                    row.getLong(7))
+                .withLatest(quorum(row)));
       }
       return read;
     }
+  }
+
+  private static SynchronousQuorum quorum(ResultSet row) throws SQLException {
+    UUID primary = row.getObject("quorum_primary", UUID.class);
+    return new SynchronousQuorum(
+        row.getLong("quorum_revision"),
+        primary == null ? null : new NodeId(primary),
+        row.getInt("quorum_timeline"),
+        List.of((String[]) row.getArray("quorum_standbys").getArray()),
+        row.getBoolean("quorum_settled"));
   }
 
   private List<Node> nodes(Connection connection, UUID cluster) throws SQLException {

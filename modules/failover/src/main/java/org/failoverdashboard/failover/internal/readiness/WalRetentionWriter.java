@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.readiness.ServerInspection;
@@ -14,18 +15,39 @@ import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Applies {@link WalRetentionRules} to the servers of a cluster. */
-record WalRetentionWriter(NodeConnections connections, EventEmitter emitter, Actor actor) {
+final class WalRetentionWriter {
   private static final System.Logger LOG = System.getLogger(WalRetentionWriter.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final NodeConnections connections;
+  private final EventEmitter emitter;
+  private final Actor actor;
+
+  /**
+   * Changes that no inspection has shown yet. Concurrent checks may repeat them, which is recorded
+   * once.
+   */
+  private final Map<NodeId, String> unconfirmed = new ConcurrentHashMap<>();
+
+  WalRetentionWriter(NodeConnections connections, EventEmitter emitter, Actor actor) {
+    this.connections = connections;
+    this.emitter = emitter;
+    this.actor = actor;
+  }
 
   /** Returns whether a server was changed. The next readiness check retries a failure. */
   boolean apply(Cluster cluster, List<ServerInspection> servers) {
     boolean changed = false;
     for (ServerInspection server : servers) {
       Optional<String> statement = WalRetentionRules.change(cluster.policy(), server);
-      changed |= statement.isPresent() && execute(cluster, server.node(), statement.get());
+      if (statement.isPresent()) {
+        changed |= execute(cluster, server.node(), statement.get());
+      } else {
+        unconfirmed.remove(server.node().id());
+      }
     }
     return changed;
   }
@@ -46,6 +68,9 @@ record WalRetentionWriter(NodeConnections connections, EventEmitter emitter, Act
           node.name(),
           Sql.errorSummary(error));
       return false;
+    }
+    if (statement.equals(unconfirmed.put(node.id(), statement))) {
+      return true;
     }
     emitter.write(
         cluster.name(),
