@@ -230,7 +230,7 @@ END
   wait_for "$b" "select sync_state from pg_stat_replication" sync
   wait_for "$b" "select pg_drop_replication_slot('a')" ''
   [ "$layout" != debian ] || sql "$b" "select pg_create_physical_replication_slot('a')" # by hand, which keeps no WAL
-  printf '%s\n' "$(cat "$FAILOVER_REJOIN_CONF")" START=false COPY_OPTIONS=--max-rate=3M >"$here/broken.conf"
+  printf '%s\n' "$(cat "$FAILOVER_REJOIN_CONF")" REWIND= START=false COPY_OPTIONS=--max-rate=3M >"$here/broken.conf"
   FAILOVER_REJOIN_CONF=$here/broken.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/copied" &
   copying=$!
   copy_state="select string_agg(state || ' ' || sync_state, ', ' order by state) from pg_stat_replication where application_name <> 'other'"

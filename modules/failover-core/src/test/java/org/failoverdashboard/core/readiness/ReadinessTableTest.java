@@ -419,7 +419,6 @@ class ReadinessTableTest {
             it -> it.set("beta", "wal_keep_size", "64").set("beta", "max_wal_size", "1024"),
             "wal-retention-low"),
         new Case(it -> it.says("beta", Kind.HBA_ERROR, "line 1", "", ""), "hba-invalid beta"),
-        new Case(it -> it.rejoinFails("beta")),
         new Case(
             _ ->
                 new Answers(TestCluster.healthy().joined("delta").receivesNothing("delta", 1000))
@@ -636,6 +635,11 @@ class ReadinessTableTest {
   @MethodSource("cases")
   void eachCheckDetectsItsCondition(Case one) {
     assertThat(one.change().apply(healthy()).found()).containsExactlyInAnyOrder(one.found());
+  }
+
+  @Test
+  void ignoresTheFailedRejoinOfAStreamingNode() {
+    assertThat(healthy().rejoinFails("beta").found()).isEmpty();
   }
 
   @Test

@@ -56,6 +56,11 @@ class RemediesIT {
           awaitRidOf(labInstance, check);
         }
 
+        // An earlier remedy granted REPLICATION, which the slots need too.
+        primary.execute("alter role newcomer noreplication");
+        Eventually.holds(
+            "the privilege is missing",
+            () -> statement(labInstance, "slots-missing-synchronous").contains(" REPLICATION"));
         String right = statement(labInstance, "slots-missing-synchronous");
         primary.execute("grant alter system on parameter primary_slot_name to newcomer");
         assertThat(statement(labInstance, "slots-missing")).isEqualTo(right);
