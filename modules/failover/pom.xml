@@ -50,6 +50,16 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <environmentVariables>
+            <FAILOVER_TEST_SECRET>secret</FAILOVER_TEST_SECRET>
+            <FAILOVER_REJOIN_CONF>/etc/test.conf</FAILOVER_REJOIN_CONF>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>

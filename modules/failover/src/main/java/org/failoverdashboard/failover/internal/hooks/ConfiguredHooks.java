@@ -20,6 +20,7 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.hooks.Hook;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
@@ -77,8 +78,8 @@ public final class ConfiguredHooks implements HookRunner {
         "starting the " + hook.label(),
         started);
 
-    HookProcess.Result result =
-        HookProcess.run(arguments, settings.timeout(hook, cluster), proceed, time);
+    CommandRunner.Result result =
+        CommandRunner.run(arguments, settings.timeout(hook, cluster), proceed, time);
 
     String summary = "the " + hook.label() + " " + result.summary();
     Map<String, Object> finished = new HashMap<>(started);
@@ -91,7 +92,7 @@ public final class ConfiguredHooks implements HookRunner {
         cluster, "failover.command_finished", instance, claim.incident(), summary, finished);
     String error = result.succeeded() ? null : summary;
     try {
-      if (!result.outcome().equals(HookProcess.CANCELED)) {
+      if (!result.outcome().equals(CommandRunner.CANCELED)) {
         failures.write(claim.id(), hook, error);
       }
     } catch (SQLException failed) {

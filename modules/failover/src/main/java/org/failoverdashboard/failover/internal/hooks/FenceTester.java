@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.hooks.Hook;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -86,8 +87,8 @@ final class FenceTester {
     Map<String, String> values = new HashMap<>(Hook.values("node", target.node()));
     values.put("cluster", target.cluster());
     try {
-      HookProcess.Result result =
-          HookProcess.run(
+      CommandRunner.Result result =
+          CommandRunner.run(
               settings.arguments(Hook.FENCE_TEST, target.cluster(), values),
               settings.timeout(Hook.FENCE_TEST, target.cluster()),
               () -> !stopped,

@@ -19,7 +19,7 @@ import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.CopyProgress;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
-import org.failoverdashboard.failover.internal.hooks.HookProcess;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
 import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
@@ -165,8 +165,8 @@ final class CommandStep {
   private void restart(Node node) throws InterruptedException {
     Map<String, String> values = new HashMap<>(Hook.values("node", node));
     values.put("cluster", cluster);
-    HookProcess.Result result =
-        HookProcess.run(
+    CommandRunner.Result result =
+        CommandRunner.run(
             context.commands().arguments(Hook.RESTART, cluster, values),
             timeout(),
             this::whileRunning,

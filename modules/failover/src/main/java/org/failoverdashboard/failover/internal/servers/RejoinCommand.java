@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -20,6 +17,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Request;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
@@ -33,13 +31,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 public final class RejoinCommand {
   private static final String STANDBY_NAME = "{application_name}";
 
-  private static final Duration LOOK = Duration.ofMillis(50);
-
   /** Matches a value that is safe for a shell, because ssh passes arguments to one. */
   private static final Pattern PLAIN = Pattern.compile("\\w[\\w./:@%+=,-]*");
-
-  /** Time for a terminated command to clean up. */
-  private static final Duration GRACE = Duration.ofSeconds(5);
 
   /** Matches a template that ends with the arguments of rejoin.sh. */
   private static final Pattern CALLS_SCRIPT =
@@ -207,58 +200,17 @@ public final class RejoinCommand {
 
   private Result run(Request request, Requirement requirement, BooleanSupplier proceed)
       throws InterruptedException {
-    try {
-      Process process =
-          new ProcessBuilder(arguments(request, requirement)).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      return await(process, request, requirement, proceed);
-    } catch (IOException notStarted) {
-      return new Result(false, "cannot start the command: " + notStarted.getMessage());
-    }
-  }
-
-  private Result await(
-      Process process, Request request, Requirement requirement, BooleanSupplier proceed)
-      throws IOException, InterruptedException {
     RejoinOutput printed = new RejoinOutput(lines -> reports.save(request, lines));
-    long begun = time.nanoTime();
-    try {
-      while (!process.waitFor(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-        readAvailable(process.getInputStream(), printed);
-        if (!proceed.getAsBoolean()) {
-          stop(process);
-          return new Result(false, "it was canceled");
-        }
-        if (time.nanoTime() - begun >= limit.toNanos()) {
-          stop(process);
-          return new Result(false, "timed out after " + limit);
-        }
-      }
-    } catch (InterruptedException stopped) {
-      process.destroy();
-      throw stopped;
-    }
-    readAvailable(process.getInputStream(), printed);
+    CommandRunner.Result result =
+        CommandRunner.stream(
+            arguments(request, requirement), limit, proceed, printed::append, time);
     String output = printed.finish();
-    boolean succeeded = process.exitValue() == 0;
-    return new Result(
-        succeeded, output, !succeeded && !options(requirement).isEmpty() && output.contains(USAGE));
-  }
-
-  private static void readAvailable(InputStream output, RejoinOutput printed) throws IOException {
-    printed.append(output.readNBytes(output.available()));
-  }
-
-  /** Also stops child processes, which would interfere with the next attempt. */
-  private void stop(Process process) throws InterruptedException {
-    List<ProcessHandle> all =
-        Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
-    all.forEach(ProcessHandle::destroy);
-    long begun = time.nanoTime();
-    while (all.stream().anyMatch(ProcessHandle::isAlive)
-        && time.nanoTime() - begun < GRACE.toNanos()) {
-      time.sleep(LOOK);
+    if (result.exitCode() == null) {
+      return new Result(false, "it " + result.outcome());
     }
-    all.forEach(ProcessHandle::destroyForcibly);
+    return new Result(
+        result.succeeded(),
+        output,
+        !result.succeeded() && !options(requirement).isEmpty() && output.contains(USAGE));
   }
 }

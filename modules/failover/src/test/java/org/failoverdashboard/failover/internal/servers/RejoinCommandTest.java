@@ -1,12 +1,14 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
@@ -169,5 +171,37 @@ class RejoinCommandTest {
   private static Node node(String name, int number) {
     HostPort address = new HostPort(name + ".example", 5400 + number);
     return NodeFixtures.node(new UUID(0, number), name, "here", address);
+  }
+
+  @Test
+  void passesNoSecretsToTheCommand() throws InterruptedException {
+    // The module's pom.xml sets both variables.
+    assertThat(System.getenv()).containsKey("FAILOVER_TEST_SECRET");
+
+    Result result =
+        command("printenv FAILOVER_TEST_SECRET FAILOVER_REJOIN_CONF").run(request("pg_old", true));
+
+    assertThat(result.output()).isEqualTo("/etc/test.conf");
+  }
+
+  @Test
+  void stopsChildProcessesWhenInterrupted() throws Exception {
+    Path pid = directory.resolve("pid");
+    Path script =
+        Files.writeString(directory.resolve("rejoin"), "sleep 600 & echo $! >" + pid + "; wait");
+    BooleanSupplier interruptOnceStarted =
+        () -> {
+          if (pid.toFile().length() > 0) {
+            Thread.currentThread().interrupt();
+          }
+          return true;
+        };
+
+    assertThatThrownBy(
+            () -> command("bash " + script).rebuild(request("pg_old", true), interruptOnceStarted))
+        .isInstanceOf(InterruptedException.class);
+
+    long child = Long.parseLong(Files.readString(pid).strip());
+    assertThat(ProcessHandle.of(child).flatMap(it -> it.info().command())).isEmpty();
   }
 }

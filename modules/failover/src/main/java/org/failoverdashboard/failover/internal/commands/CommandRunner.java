@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.hooks;
+package org.failoverdashboard.failover.internal.commands;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,22 +7,28 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a command without a shell, with a timeout and bounded output. */
-public final class HookProcess {
+/** Runs every external command: without a shell or secrets, with a timeout and bounded output. */
+public final class CommandRunner {
 
   /** The end of the output is kept, because errors are printed last. */
   static final int OUTPUT_BYTES = 4_096;
 
-  static final String CANCELED = "was canceled";
+  public static final String CANCELED = "was canceled";
 
   private static final int SUMMARY_CHARACTERS = 200;
   private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Short, because a failover may be waiting for a hook. */
   private static final Duration KILL_AFTER = Duration.ofSeconds(1);
+
+  /** Time for a command that moves data to clean up. */
+  private static final Duration CLEANUP_TIME = Duration.ofSeconds(5);
 
   /**
    * @param exitCode null if the command did not exit by itself
@@ -47,9 +53,13 @@ public final class HookProcess {
 
   private final Time time;
   private final long startedNanos;
+  private final Consumer<byte[]> listener;
+  private final Duration grace;
   private byte[] tail = new byte[0];
 
-  private HookProcess(Time time) {
+  private CommandRunner(Time time, Consumer<byte[]> listener, Duration grace) {
+    this.listener = listener;
+    this.grace = grace;
     this.time = time;
     this.startedNanos = time.nanoTime();
   }
@@ -60,20 +70,37 @@ public final class HookProcess {
   public static Result run(
       List<String> arguments, Duration timeout, BooleanSupplier proceed, Time time)
       throws InterruptedException {
+    return new CommandRunner(time, _ -> {}, KILL_AFTER).execute(arguments, timeout, proceed);
+  }
+
+  /** Runs a long command, and passes all its output to the listener as it arrives. */
+  public static Result stream(
+      List<String> arguments,
+      Duration timeout,
+      BooleanSupplier proceed,
+      Consumer<byte[]> listener,
+      Time time)
+      throws InterruptedException {
+    return new CommandRunner(time, listener, CLEANUP_TIME).execute(arguments, timeout, proceed);
+  }
+
+  private Result execute(List<String> arguments, Duration timeout, BooleanSupplier proceed)
+      throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
-    // The settings include passwords and keys, and the output is shown to users.
-    builder
-        .environment()
-        .keySet()
-        .removeIf(name -> name.startsWith("FAILOVER_") || name.startsWith("OTEL_"));
-    HookProcess run = new HookProcess(time);
+    builder.environment().keySet().removeIf(CommandRunner::isPrivate);
     try {
       return proceed.getAsBoolean()
-          ? run.await(builder.start(), timeout, proceed)
-          : run.result(null, CANCELED);
+          ? await(builder.start(), timeout, proceed)
+          : result(null, CANCELED);
     } catch (IOException failed) {
-      return run.result(null, "could not be run: " + failed.getMessage());
+      return result(null, "could not be run: " + failed.getMessage());
     }
+  }
+
+  /** The settings include passwords and keys, and the output is shown to users. */
+  private static boolean isPrivate(String variable) {
+    return (variable.startsWith("FAILOVER_") || variable.startsWith("OTEL_"))
+        && !variable.equals("FAILOVER_REJOIN_CONF");
   }
 
   private Result await(Process process, Duration timeout, BooleanSupplier proceed)
@@ -101,6 +128,7 @@ public final class HookProcess {
   /** Never blocks, because a background child may keep the pipe open after the command exits. */
   private void read(InputStream output) throws IOException {
     byte[] more = output.readNBytes(output.available());
+    listener.accept(more);
     byte[] all = Arrays.copyOf(tail, tail.length + more.length);
     System.arraycopy(more, 0, all, tail.length, more.length);
     tail = Arrays.copyOfRange(all, Math.max(0, all.length - OUTPUT_BYTES), all.length);
@@ -115,15 +143,18 @@ public final class HookProcess {
   }
 
   /** Also stops the children, which could otherwise act after the failover has ended. */
-  private static void stop(Process process) throws InterruptedException {
+  private void stop(Process process) throws InterruptedException {
     List<ProcessHandle> tree = tree(process.toHandle()).toList();
     tree.forEach(ProcessHandle::destroy);
     try {
-      process.waitFor(KILL_AFTER);
+      long deadline = time.nanoTime() + grace.toNanos();
+      while (tree.stream().anyMatch(ProcessHandle::isAlive) && time.nanoTime() - deadline < 0) {
+        time.sleep(POLL);
+      }
     } finally {
       tree.stream()
           .filter(ProcessHandle::isAlive)
-          .flatMap(HookProcess::tree)
+          .flatMap(CommandRunner::tree)
           .toList()
           .forEach(ProcessHandle::destroyForcibly);
     }

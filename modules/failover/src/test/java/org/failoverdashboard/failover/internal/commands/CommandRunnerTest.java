@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal.hooks;
+package org.failoverdashboard.failover.internal.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-class HookProcessTest {
+class CommandRunnerTest {
 
   private static final Duration LONG = Duration.ofMinutes(5);
   private final Time time = new SystemTime();
 
-  private HookProcess.Result run(String... arguments) throws InterruptedException {
-    return HookProcess.run(List.of(arguments), LONG, () -> true, time);
+  private CommandRunner.Result run(String... arguments) throws InterruptedException {
+    return CommandRunner.run(List.of(arguments), LONG, () -> true, time);
   }
 
   @Test
@@ -29,16 +29,16 @@ class HookProcessTest {
 
   @Test
   void keepsTheEndOfLongOutputWithoutControlCharacters() throws InterruptedException {
-    HookProcess.Result result =
+    CommandRunner.Result result =
         run("/bin/sh", "-c", "cat; seq 50000; printf 'de\\000nied' >&2; exit 3");
 
     assertThat(result.summary()).isEqualTo("exited with code 3: denied");
-    assertThat(result.output()).hasSizeLessThan(HookProcess.OUTPUT_BYTES).contains("50000");
+    assertThat(result.output()).hasSizeLessThan(CommandRunner.OUTPUT_BYTES).contains("50000");
   }
 
   @Test
   void aMissingExecutableIsAFailure() throws InterruptedException {
-    HookProcess.Result result = run("/no/such/command");
+    CommandRunner.Result result = run("/no/such/command");
 
     assertThat(result.succeeded()).isFalse();
     assertThat(result.summary()).startsWith("could not be run");
@@ -51,8 +51,8 @@ class HookProcessTest {
         List.of(
             "/bin/sh", "-c", "trap '' TERM; sleep 100 & echo $! > \"$0\"; wait", pid.toString());
 
-    HookProcess.Result result =
-        HookProcess.run(command, LONG, () -> pid.toFile().length() == 0, time);
+    CommandRunner.Result result =
+        CommandRunner.run(command, LONG, () -> pid.toFile().length() == 0, time);
 
     assertThat(result.summary()).isEqualTo("was canceled");
     long child = Long.parseLong(Files.readString(pid).strip());
