@@ -27,7 +27,8 @@ final class ParseErrors {
           new Violation(path(unknown.getPath()), where + unknownKey(unknown));
       case MismatchedInputException mismatch ->
           new Violation(
-              path(mismatch.getPath()), where + "must be " + kind(mismatch.getTargetType()));
+              path(mismatch.getPath()),
+              where + "must be " + kind(mismatch.getTargetType()) + quotesHint(mismatch));
       case JsonMappingException mapping ->
           new Violation(path(mapping.getPath()), where + syntax(mapping));
       default -> new Violation("", where + syntax(failure));
@@ -62,7 +63,18 @@ final class ParseErrors {
     return Collection.class.isAssignableFrom(target) ? "a list" : "an object with named fields";
   }
 
+  private static String quotesHint(MismatchedInputException mismatch) {
+    boolean quoted =
+        String.valueOf(mismatch.getOriginalMessage())
+            .matches("(?s)Cannot coerce String value \\(\"(-?[\\d.]+|true|false)\"\\).*");
+    return quoted ? "; remove the quotes" : "";
+  }
+
   private static String syntax(JsonProcessingException failure) {
+    if (String.valueOf(failure.getOriginalMessage())
+        .matches("(?s)Unexpected character \\('(}'.*start field name|]'.*expected a).*")) {
+      return "cannot be read as JSON: an entry is missing before this bracket; remove the trailing comma";
+    }
     boolean twice = String.valueOf(failure.getOriginalMessage()).contains("Duplicate field");
     return twice
         ? "occurs twice in the same object; remove one"

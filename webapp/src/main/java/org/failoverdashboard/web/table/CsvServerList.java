@@ -23,6 +23,8 @@ import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,11 @@ import org.jspecify.annotations.Nullable;
  * @param lines the first source line of each inventory path
  */
 public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String, Integer> lines) {
-  private static final ClusterForm NO_CLUSTER = new ClusterForm(null, null, null, null, null);
+  /** A list has no policy columns, so a new cluster starts without automatic failover. */
+  private static final ClusterForm NO_CLUSTER =
+      new ClusterForm(
+          null, PolicyForm.EMPTY.with(PolicyField.AUTOMATIC_FAILOVER, false), null, null, null);
+
   private static final NodeForm NO_NODE =
       new NodeForm(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
@@ -170,9 +176,29 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   private Violation inRow(Violation wrong) {
     Matcher place = PLACE.matcher(wrong.field());
     Integer line = place.matches() ? lines.get(place.group(1)) : null;
-    return line == null
-        ? wrong
-        : new Violation(place.group(2), "(line " + line + ") " + wrong.reason());
+    if (line == null) {
+      return wrong;
+    }
+    String prefix = "(line " + line + ") ";
+    if (!place.group(2).equals("name") || !place.group(1).startsWith("clusters")) {
+      return new Violation(place.group(2), prefix + wrong.reason());
+    }
+    List<Integer> indexes =
+        Pattern.compile("\\d+")
+            .matcher(place.group(1))
+            .results()
+            .map(it -> Integer.valueOf(it.group()))
+            .toList();
+    ClusterForm cluster = Objects.requireNonNull(inventory.clusters()).get(indexes.getFirst());
+    return indexes.size() == 1
+        ? new Violation("cluster", prefix + "'" + cluster.name() + "' " + wrong.reason())
+        : new Violation(
+            "node",
+            prefix
+                + "'"
+                + Objects.requireNonNull(cluster.nodes()).get(indexes.getLast()).name()
+                + "' "
+                + wrong.reason());
   }
 
   /**

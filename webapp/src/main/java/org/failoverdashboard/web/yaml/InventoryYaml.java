@@ -56,14 +56,17 @@ public final class InventoryYaml {
   }
 
   /**
-   * @return never null; an empty document is an empty inventory
    * @throws JsonProcessingException when it is not YAML, or not an inventory
-   * @throws InvalidInputException when it uses anchors, or holds what no eye sees
+   * @throws InvalidInputException when it is empty, uses anchors, or holds what no eye sees
    */
   public static ConfigurationDocument read(String document) throws IOException {
     String text = Whitespace.normalize(document);
     try {
-      return isEmpty(text) ? new ConfigurationDocument(null, null, null) : READER.readValue(text);
+      if (isEmpty(text)) {
+        throw new InvalidInputException(
+            "", "The document is empty. Check that you chose the right file.");
+      }
+      return READER.readValue(text);
     } catch (UnrecognizedPropertyException unknown) {
       // Where a no-break space follows the colon, the value belongs to the key.
       int line = unknown.getLocation().getLineNr();

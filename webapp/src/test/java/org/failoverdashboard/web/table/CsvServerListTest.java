@@ -264,4 +264,21 @@ class CsvServerListTest {
         .isFalse();
     assertThat(CsvServerList.isServerList("")).isFalse();
   }
+
+  @Test
+  void newClusterStartsWithoutAutomaticFailover() {
+    assertThat(CsvServerList.read(PLAIN).mergeInto(new InventoryForm(null, null)).clusters())
+        .extracting(it -> it.policy().automaticFailover())
+        .containsExactly(false);
+  }
+
+  @Test
+  void invalidNameIsReportedWithItsColumnAndValue() {
+    assertThatThrownBy(() ->
+            CsvServerList.read(PLAIN)
+                .withLineNumbers(() -> {
+                  throw new InvalidInputException("clusters[0].name", "is invalid");
+                }))
+        .hasMessageContainingAll("cluster", "(line 2) 'billing' is invalid");
+  }
 }

@@ -147,8 +147,10 @@ class InventoryYamlTest {
   }
 
   @Test
-  void anEmptyDocumentNamesNothing() throws IOException {
-    assertThat(read("# nothing yet\n")).isEqualTo(new InventoryForm(null, null));
+  void rejectsAnEmptyDocument() {
+    assertThatThrownBy(() -> read("# nothing yet\n"))
+        .isInstanceOf(InvalidInputException.class)
+        .hasMessageContaining("is empty");
   }
 
   @Test
