@@ -139,7 +139,10 @@ public final class SwitchoverTargets {
             .flatMap(primary ->
                 position(Optional.of(target))
                     .map(own -> primary.position().bytesAheadOf(own.position())))
-            .orElse(Long.MAX_VALUE);
+            .orElse(-1L);
+    if (behind < 0) {
+      return "has an unknown lag, because it or the primary has not responded yet";
+    }
     return behind <= MAX_LAG_BYTES
         ? null
         : "is %s behind the primary, and the limit for a switchover is %s"
