@@ -19,7 +19,8 @@ import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluste
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker.DiscoveredServer;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a discovery request and converts the discovered servers to a cluster form. */

@@ -13,7 +13,7 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.jspecify.annotations.Nullable;
 
 /** Validates one node of an inventory document. */
-final class NodeValidator {
+public final class NodeValidator {
   private static final int POSTGRESQL_PORT = 5432;
   private static final int LAST_PORT = 65_535;
   private static final int MOST_PRIORITY = 1_000;
@@ -52,7 +52,7 @@ final class NodeValidator {
   }
 
   /** Null when the text is not {@code host:port}. */
-  static @Nullable HostPort address(String text) {
+  public static @Nullable HostPort address(String text) {
     Matcher parts = ADDRESS.matcher(text);
     if (!parts.matches() || !HOST.matcher(parts.group(1)).matches()) {
       return null;

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
 
 /**
  * The changes that enable synchronous replication on all nodes of a cluster.

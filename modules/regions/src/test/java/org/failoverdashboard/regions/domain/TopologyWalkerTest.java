@@ -12,9 +12,11 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
-import org.failoverdashboard.regions.domain.ServerFacts.Standby;
-import org.failoverdashboard.regions.domain.TopologyWalker.Answer;
-import org.failoverdashboard.regions.domain.TopologyWalker.DiscoveredServer;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+import org.failoverdashboard.regions.api.postgres.ServerFacts.Standby;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker.Answer;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker.DiscoveredServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

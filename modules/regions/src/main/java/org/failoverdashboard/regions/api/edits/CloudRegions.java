@@ -1,11 +1,8 @@
 package org.failoverdashboard.regions.api.edits;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.text.Resources;
 
 /**
  * Provides the names and coordinates of well-known cloud regions, such as {@code eu-central-1}.
@@ -26,17 +23,10 @@ public final class CloudRegions {
   }
 
   private static List<RegionForm> read() {
-    try (InputStream table = CloudRegions.class.getResourceAsStream("places.csv")) {
-      if (table == null) {
-        throw new IllegalStateException("The resource places.csv is missing");
-      }
-      return new String(table.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .map(line -> region(line.split(",", -1)))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read places.csv", e);
-    }
+    return Resources.text(CloudRegions.class, "places.csv")
+        .lines()
+        .map(line -> region(line.split(",", -1)))
+        .toList();
   }
 
   private static RegionForm region(String... row) {

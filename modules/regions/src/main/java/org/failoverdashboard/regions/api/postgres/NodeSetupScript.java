@@ -1,10 +1,7 @@
 package org.failoverdashboard.regions.api.postgres;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.text.Resources;
 
 /**
  * The commands that give Failover Dashboard least-privilege access to a cluster's servers.
@@ -14,7 +11,7 @@ import java.util.stream.Collectors;
  * @param command a shell command that adds the line; run as the user postgres on every server
  */
 public record NodeSetupScript(String sql, String hba, String command) {
-  private static final String ROLES = read();
+  public static final String ROLES = read();
 
   /**
    * Builds the commands. They set {@code password_encryption}, because an MD5 password (the default
@@ -50,7 +47,7 @@ public record NodeSetupScript(String sql, String hba, String command) {
   }
 
   /** Quotes {@code pg_hba.conf} keywords such as {@code all} (PostgreSQL manual, 20.1). */
-  private static String inFile(String name) {
+  public static String inFile(String name) {
     return name.matches("[a-z0-9_]+") && !name.matches("all|sameuser|samerole|replication")
         ? name
         : '"' + name + '"';
@@ -58,16 +55,9 @@ public record NodeSetupScript(String sql, String hba, String command) {
 
   /** The statements of docs/roles.sql. */
   private static String read() {
-    try (InputStream script = NodeSetupScript.class.getResourceAsStream("roles.sql")) {
-      if (script == null) {
-        throw new IllegalStateException("The resource roles.sql is missing");
-      }
-      return new String(script.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.isBlank() && !line.startsWith("--"))
-          .collect(Collectors.joining("\n"));
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read roles.sql", e);
-    }
+    return Resources.text(NodeSetupScript.class, "roles.sql")
+        .lines()
+        .filter(line -> !line.isBlank() && !line.startsWith("--"))
+        .collect(Collectors.joining("\n"));
   }
 }

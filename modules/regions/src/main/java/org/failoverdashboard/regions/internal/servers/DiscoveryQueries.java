@@ -8,8 +8,8 @@ import java.util.List;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.regions.domain.ServerFacts;
-import org.failoverdashboard.regions.domain.ServerFacts.Standby;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+import org.failoverdashboard.regions.api.postgres.ServerFacts.Standby;
 import org.jspecify.annotations.Nullable;
 
 /** Queries a server's replication role and connections (PostgreSQL manual, 27.2). */

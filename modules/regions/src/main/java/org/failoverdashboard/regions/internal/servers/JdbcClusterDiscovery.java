@@ -35,12 +35,12 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker.Answer;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.failoverdashboard.regions.domain.PasswordSource;
-import org.failoverdashboard.regions.domain.ServerFacts;
-import org.failoverdashboard.regions.domain.TopologyWalker;
-import org.failoverdashboard.regions.domain.TopologyWalker.Answer;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package org.failoverdashboard.regions.domain;
+package org.failoverdashboard.regions.api.postgres;
 
 import java.util.List;
 import org.failoverdashboard.common.network.HostPort;
@@ -39,7 +39,7 @@ public record ServerFacts(
    * Returns the server's own name, which may be empty. An unnamed standby streams as {@code
    * walreceiver} (PostgreSQL's walreceiver.c).
    */
-  String ownName() {
+  public String ownName() {
     String name = streamsAs == null ? clusterName : streamsAs;
     return name.isBlank() && inRecovery ? "walreceiver" : name;
   }

@@ -1,4 +1,4 @@
-package org.failoverdashboard.regions.domain;
+package org.failoverdashboard.regions.api.postgres;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,7 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.regions.domain.ServerFacts.Standby;
+import org.failoverdashboard.regions.api.postgres.ServerFacts.Standby;
+import org.failoverdashboard.regions.domain.NodeValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
