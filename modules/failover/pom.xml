@@ -47,6 +47,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The host checks compare the installed scripts with these. -->
+      <resource>
+        <directory>src/main/bash</directory>
+        <targetPath>org/failoverdashboard/failover/internal/hosts</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

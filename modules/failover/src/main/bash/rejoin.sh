@@ -25,14 +25,7 @@ set -euo pipefail
 say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 
-# Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
 rebuild='' required=''
-if [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
-  required=${BASH_REMATCH[1]}
-  set -- "${@:1:$#-2}"
-fi
-[ "$required" != base-backup ] || rebuild=yes
-[ $# = 3 ] || [ $# = 4 ] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]"
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"
@@ -44,7 +37,7 @@ data_files='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot
 made_here=.replaced-by-rejoin # marks each .old directory that this script may delete
 rewind_marker=0-interrupted-pg_rewind-of-
 no_end=7FFFFFFF/FFFFFFFF      # the end of a current timeline
-debian_log='' systemd_stop='' known_wal='' may_discard=$rebuild
+debian_log='' systemd_stop='' known_wal='' may_discard=''
 keep_all_wal="wal_keep_size = '1000TB'"
 # Without these, a primary that fails during the rejoin would block it, and every retry, for hours.
 timeouts='connect_timeout=10 keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000'
@@ -63,6 +56,7 @@ setting() { printf "%s = '%s'\n" "$1" "$(printf %s "$2" | sed "s/\\\\/&&/g; s/'/
 use_systemd() {
   local systemctl=systemctl
   [ -z "$START" ] || return 0
+  systemd_unit=$1
   if [ "$(id -u)" != 0 ]; then
     systemctl='sudo -n systemctl'
     if ! sudo -n -l systemctl start "$1" >/dev/null 2>&1; then
@@ -70,7 +64,7 @@ use_systemd() {
       return
     fi
   fi
-  START="$systemctl start $1" systemd_stop="$systemctl stop $1"
+  START="$systemctl start $systemd_unit" systemd_stop="$systemctl stop $systemd_unit"
 }
 
 # Checks for a data directory that is empty, or holds an interrupted base backup: pg_control is copied last. Only a
@@ -1211,6 +1205,15 @@ finish() {
   say "$node is a standby of $primary"
 }
 
+if (return 0 2>/dev/null); then return; fi # failover-host.sh loads the functions
+
+# Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
+if [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
+  required=${BASH_REMATCH[1]}
+  set -- "${@:1:$#-2}"
+fi
+[ "$required" != base-backup ] || rebuild=yes may_discard=yes
+[ $# = 3 ] || [ $# = 4 ] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]"
 node=$1 primary=$2:$3
 address="host=$(quoted "$2") port=$(quoted "$3")"
 upstream="$REPLICATION $address"

@@ -26,6 +26,7 @@ import { Order } from "../parts/order.js";
 import { Past } from "../parts/past.js";
 import { policy } from "../parts/policy.js";
 import { RangeCharts } from "../parts/range-charts.js";
+import { coverage } from "../parts/coverage.js";
 import { readiness } from "../parts/readiness.js";
 import { tags } from "../parts/tags.js";
 import { topology } from "../parts/topology.js";
@@ -64,6 +65,7 @@ function draw(state, now) {
   if (!cluster) {
     show(place("evidence"), then ? "This cluster was not monitored at that time." : "This cluster is no longer monitored.");
     show(place("verdict"));
+    show(place("coverage"));
     return;
   }
   latest = cluster;
@@ -185,6 +187,7 @@ function drawVerdict(cluster) {
   place("what-if-details").hidden = !item?.explanation;
   if (item === renderedItem) return;
   renderedItem = item;
+  show(place("coverage"), item && coverage(item));
   show(place("what-if"), item?.explanation && explained(item.explanation));
   if (item) show(place("readiness"), readiness(item));
 }

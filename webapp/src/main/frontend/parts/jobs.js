@@ -71,7 +71,7 @@ export class Jobs {
       h("ul", { "data-key": "versions" }, this.#versions.map((node) => version(node, operator && !active && node.node !== cluster.primary, now))),
       operator && !active && h("div", { class: "buttons", "data-key": "buttons" },
         button("restart", null, "Rolling restart …"),
-        mayChange() && h("a", { class: "button", href: path(`/inventory/clusters/${encodeURIComponent(cluster.name)}/nodes/new`), title: "Save the node without the connection test, then rebuild it here" }, "Add a standby")),
+        mayChange() && h("a", { class: "button", href: path(`/inventory/clusters/${encodeURIComponent(cluster.name)}/nodes/new`), title: "For a host that you have prepared. Otherwise run: failover setup HOST --standby-of CLUSTER" }, "Add a standby")),
       visible.map((job) => progress(job, operator, now)),
     );
   }

@@ -14,14 +14,15 @@ const SEVERITY = {
   FORBIDS_SWITCHOVER: { word: "Blocks switchover", icon: "warning", tone: "warning" },
   LONG_WAY_BACK: { word: "Delays rejoin", icon: "lagging", tone: "warning" },
   WORTH_KNOWING: { word: "Advice", icon: "unknown", tone: "idle" },
+  UNVERIFIED: { word: "Not verified", icon: "unknown", tone: "unknown" },
 };
 
 /** Findings about a node that needs an operator now. They are shown outside the collapsed list. */
-const URGENT = new Set(["rejoin-failed", "standby-diverged", "wal-gone"]);
+const URGENT = new Set(["rejoin-failed", "standby-diverged", "wal-gone", "host-access", "host-script", "host-sudo", "replication-login", "rewind-login", "load-balancer-incomplete"]);
 
 /** The collapsed findings below the verdict on the cluster page. */
 export const readiness = (item) => [
-  item.findings.some(isUrgent) && findings({ ...item, findings: item.findings.filter(isUrgent) }, true),
+  item.findings.some(isUrgent) && findings({ ...item, findings: item.findings.filter(isUrgent), unverified: [] }, true),
   h("details", { "data-key": "readiness", "data-ready": String(item.ready) }, h("summary", null, "Readiness checks", count(item)), findings(item, true)),
 ];
 
@@ -33,11 +34,12 @@ export const listed = (item) => [
 
 const isUrgent = ({ check }) => URGENT.has(check);
 
-const count = ({ findings: all, ready }) => h("span", { class: "quiet" }, ready === null ? " not run yet" : ` ${plural(all.length, "finding")} in the last run`);
+const count = ({ findings: all, unverified = [], ready }) =>
+  h("span", { class: "quiet" }, ready === null ? " not run yet" : ` ${plural(all.length, "finding")} in the last run`, unverified.length > 0 && "; some checks could not run");
 
 /** @param forms whether it leads to the forms of the inventory */
-const findings = ({ cluster, findings: all }, forms) =>
-  h("ul", { class: "findings", "data-key": "findings" }, all.map((found) => finding(found, help(found, cluster, forms))));
+const findings = ({ cluster, findings: all, unverified = [] }, forms) =>
+  h("ul", { class: "findings", "data-key": "findings" }, [...all, ...unverified.map((check) => ({ ...check, severity: "UNVERIFIED" }))].map((found) => finding(found, help(found, cluster, forms))));
 
 /** Findings that a dialog on the cluster page fixes, with the button label. */
 const DIALOGS = {

@@ -16,8 +16,9 @@ const LOOKS = {
 };
 
 /** Returns the badge for an item of the readiness API. */
-export function verdictLook({ verdict: { state }, needs_somebody: attention }) {
+export function verdictLook({ verdict: { state }, needs_somebody: attention, unverified = [] }) {
   if (state === "READY" && attention) return { word: "Ready for failover, with warnings", icon: "warning", tone: "warning" };
+  if (state === "READY" && unverified.length > 0) return { word: "Ready for failover, not fully verified", icon: "unknown", tone: "idle" };
   return LOOKS[state] ?? LOOKS.CHECKING;
 }
 

@@ -91,7 +91,7 @@ const takes = ({ duration_ms: ms, reason }) =>
 
 export const veto = ({ guard, reason, override }) => [h("code", null, guard), ` ${reason}`, override && h("span", { class: "quiet" }, ` ${override}`)];
 
-const table = (label, columns, rows) =>
+export const table = (label, columns, rows) =>
   h(
     "div",
     { class: "scroll", "data-key": "table", tabindex: "0", role: "group", "aria-label": label },

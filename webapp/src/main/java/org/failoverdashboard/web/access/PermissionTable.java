@@ -38,7 +38,11 @@ public final class PermissionTable {
    * secrets it sends there, so a role on one cluster is not enough.
    */
   private static final Set<String> OF_SERVERS =
-      Set.of("PUT /clusters/{}", "POST /clusters/{}/nodes", "PUT /clusters/{}/nodes/{}");
+      Set.of(
+          "PUT /clusters/{}",
+          "POST /clusters/{}/nodes",
+          "PUT /clusters/{}/nodes/{}",
+          "PUT /clusters/{}/nodes/{}/host-access");
 
   private static final Set<String> OF_CLUSTER_PAGE =
       Set.of(
@@ -212,6 +216,10 @@ public final class PermissionTable {
         "POST /clusters",
         "POST /clusters/discover",
         "GET /admission",
+        "GET /ssh-key",
+        "GET /clusters/{}/nodes/{}/host-access",
+        "PUT /clusters/{}/nodes/{}/host-access",
+        "DELETE /clusters/{}/nodes/{}/host-access",
         "GET /errors",
         "GET /incidents/{}/lost-rows/{}",
         "PUT /clusters/{}",

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
@@ -22,12 +23,16 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RegionComponents;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.act.ExplainResource.ExplanationItem;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +48,7 @@ public class ReadinessResource {
   @Inject private Caller caller;
   @Inject private PredictionService predictionService;
   @Inject private IncidentService incidentService;
+  @Inject private InstanceRegistry instances;
 
   /**
    * The readiness of one cluster.
@@ -54,6 +60,10 @@ public class ReadinessResource {
    * @param verdict the overall state, from which the flags are derived
    * @param explanation the predicted decision behind the verdict; null in lists and while there is
    *     no working primary
+   * @param unverified the checks that could not run, each with its reason
+   * @param coverage the effect of each kind of failure; empty whenever there is no explanation
+   * @param lastDrillAt the latest completed drill or switchover among the recent incidents; null in
+   *     lists
    */
   public record ReadinessItem(
       String cluster,
@@ -63,9 +73,16 @@ public class ReadinessResource {
       @Nullable Instant askedAt,
       List<Finding> findings,
       FailoverVerdict verdict,
-      @Nullable ExplanationItem explanation) {
+      @Nullable ExplanationItem explanation,
+      List<Finding> unverified,
+      List<FailureCoverage> coverage,
+      @Nullable Instant lastDrillAt) {
     static ReadinessItem of(
-        Cluster cluster, ClusterAssessment assessment, @Nullable ExplanationItem explanation) {
+        Cluster cluster,
+        ClusterAssessment assessment,
+        @Nullable ExplanationItem explanation,
+        List<FailureCoverage> coverage,
+        List<Incident> incidents) {
       Readiness checks = assessment.readiness();
       return new ReadinessItem(
           cluster.name(),
@@ -75,7 +92,16 @@ public class ReadinessResource {
           checks == null ? null : checks.askedAt(),
           checks == null ? List.of() : checks.findings(),
           assessment.verdict(),
-          explanation);
+          explanation,
+          checks == null ? List.of() : checks.unverified(),
+          coverage,
+          incidents.stream()
+              .filter(
+                  it -> it.kind() == Incident.Kind.DRILL || it.kind() == Incident.Kind.SWITCHOVER)
+              .filter(it -> it.state() == Incident.State.RESOLVED)
+              .map(Incident::startedAt)
+              .findFirst()
+              .orElse(null));
     }
   }
 
@@ -121,12 +147,29 @@ public class ReadinessResource {
     }
     ClusterAssessment assessment = predictionService.assess(cluster.id());
     FailoverPrediction predicted = assessment.explanation();
-    return ReadinessItem.of(
-        cluster,
-        assessment,
-        predicted == null
-            ? null
-            : ExplainResource.item(predicted, incidentService.recent(ExplainResource.INCIDENTS)));
+    List<Incident> incidents =
+        incidentService.recent(ExplainResource.INCIDENTS).stream()
+            .filter(it -> it.cluster().equals(name))
+            .toList();
+    return predicted == null
+        ? ReadinessItem.of(cluster, assessment, null, List.of(), incidents)
+        : ReadinessItem.of(
+            cluster,
+            assessment,
+            ExplainResource.item(predicted, incidents),
+            coverage(cluster, assessment.verdict(), incidents),
+            incidents);
+  }
+
+  private List<FailureCoverage> coverage(
+      Cluster cluster, FailoverVerdict verdict, List<Incident> incidents) {
+    String region =
+        Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
+    RegionComponents components =
+        RegionComponents.of(region, instances.all(), Optional.empty(), Optional.empty());
+    return predictionService.byScope(cluster.id()).entrySet().stream()
+        .map(it -> FailureCoverage.of(it.getKey(), it.getValue(), verdict, components, incidents))
+        .toList();
   }
 
   @GET
@@ -142,7 +185,11 @@ public class ReadinessResource {
             .filter(cluster -> caller.visible().sees(cluster.name()))
             .map(cluster ->
                 ReadinessItem.of(
-                    cluster, all.getOrDefault(cluster.id(), ClusterAssessment.PENDING), null))
+                    cluster,
+                    all.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
+                    null,
+                    List.of(),
+                    List.of()))
             .sorted(
                 Comparator.comparing((ReadinessItem item) -> !Boolean.FALSE.equals(item.ready()))
                     .thenComparing(ReadinessResource::urgency)

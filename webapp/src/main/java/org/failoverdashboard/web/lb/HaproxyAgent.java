@@ -26,8 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.failover.api.InstanceProgress;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
@@ -73,6 +75,7 @@ public class HaproxyAgent {
 
   @Inject private LiveClusterViews live;
   @Inject private InstanceProgress progress;
+  @Inject private LoadBalancerPolls polls;
 
   @Inject
   @ConfigProperty(name = "failover.agent.port", defaultValue = "9480")
@@ -167,7 +170,11 @@ public class HaproxyAgent {
   private void serve(Socket asking) {
     try (asking) {
       asking.setSoTimeout(TIMEOUT_MS);
-      Optional<String> answer = answer(live, question(asking));
+      Optional<String> answer =
+          answer(
+              live,
+              question(asking),
+              check -> check.recordIn(polls, asking.getInetAddress().getHostAddress()));
       if (answer.isPresent()) {
         asking.getOutputStream().write((answer.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
@@ -192,13 +199,17 @@ public class HaproxyAgent {
    * @param question the path of the same question by HTTP, {@code max_lag} included
    * @return {@code up} or {@code down}; empty where nothing should change
    */
-  static Optional<String> answer(LiveClusterViews live, String question) {
+  static Optional<String> answer(
+      LiveClusterViews live, String question, Consumer<LoadBalancerCheck> listener) {
     String[] parts = question.strip().split("\\?max_lag=", 2);
     Optional<MaxLag> maxLag = parts.length == 1 ? Optional.empty() : MaxLag.parse(parts[1]);
     if (!parts[0].startsWith(PREFIX) || parts.length > 1 && maxLag.isEmpty()) {
       return Optional.empty();
     }
-    return LoadBalancerCheck.of(live, parts[0].substring(PREFIX.length()))
+    Optional<LoadBalancerCheck> check =
+        LoadBalancerCheck.of(live, parts[0].substring(PREFIX.length()));
+    check.ifPresent(listener);
+    return check
         .filter(asked -> !isDisputed(asked))
         .flatMap(asked -> {
           if (asked.verdict(maxLag.orElse(null)).usable()) {

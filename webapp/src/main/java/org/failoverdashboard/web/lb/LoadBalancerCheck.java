@@ -2,6 +2,7 @@ package org.failoverdashboard.web.lb;
 
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
@@ -34,5 +35,12 @@ record LoadBalancerCheck(ClusterView cluster, NodeView node, TrafficType questio
 
   RoutingDecision verdict(@Nullable MaxLag maxLag) {
     return RoutingDecision.of(cluster, node, question, maxLag);
+  }
+
+  /** Only polls for writes count, because a pool for reads may leave nodes out on purpose. */
+  void recordIn(LoadBalancerPolls polls, String client) {
+    if (question == TrafficType.PRIMARY) {
+      polls.record(cluster.id(), node.id(), client);
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -45,6 +46,7 @@ public class LoadBalancerServlet extends HttpServlet {
 
   @Inject private transient LiveClusterViews live;
   @Inject private transient ProblemWriter problems;
+  @Inject private transient LoadBalancerPolls polls;
 
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
@@ -65,6 +67,7 @@ public class LoadBalancerServlet extends HttpServlet {
       problems.write(ADDRESS, request, response);
       return;
     }
+    asked.get().recordIn(polls, request.getRemoteAddr());
     answer(response, asked.get().verdict(maxLag.orElse(null)));
   }
 

@@ -151,6 +151,6 @@ class HaproxyAgentTest {
             return clusters().stream().filter(each -> each.name().equals(name)).findFirst();
           }
         };
-    return HaproxyAgent.answer(live, question.isEmpty() ? "" : NODE + question);
+    return HaproxyAgent.answer(live, question.isEmpty() ? "" : NODE + question, _ -> {});
   }
 }

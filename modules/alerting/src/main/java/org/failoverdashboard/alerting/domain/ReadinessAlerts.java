@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.Readiness;
 
 /** Alerts about problems that would hinder a future failover. */
 final class ReadinessAlerts {
@@ -51,6 +52,14 @@ final class ReadinessAlerts {
               "the test passes; otherwise after the next operation or one hour",
               "Fix the command. If the after-promotion hook failed, clients may still be routed to the former primary: complete its work manually. The incident page shows the output of hooks.",
               finding(COMMAND_FAILED)),
+          new AlertRule(
+              "setup-broken",
+              WARNING,
+              Duration.ofMinutes(1),
+              "a host check fails, or a load balancer does not poll a promotable node",
+              "the checks pass",
+              "A node or its clients would stay disconnected after a failover. The cluster page shows the fix.",
+              finding(Readiness.SETUP_FAULTS.toArray(String[]::new))),
           new AlertRule(
               "paused",
               WARNING,

@@ -218,6 +218,10 @@ class AlertRulesTest {
                     finding("certificate-ends", Severity.WORTH_KNOWING, "orders-2"))),
             Map.of("orders/certificate-ends", "It is certificate-ends.")),
         new Case(
+            "a host check fails",
+            seen(found(finding("host-access", Severity.LONG_WAY_BACK, "orders-2"))),
+            Map.of("orders/setup-broken", "It is host-access.")),
+        new Case(
             "a hook failed",
             seen(found(finding("command-failed", Severity.WORTH_KNOWING, null))),
             Map.of("orders/command-failed", "It is command-failed.")),

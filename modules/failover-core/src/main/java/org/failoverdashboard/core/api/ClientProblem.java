@@ -3,7 +3,7 @@ package org.failoverdashboard.core.api;
 /**
  * A fault on the path from the applications to the primary.
  *
- * @param subject the pooler's address or the DNS name
+ * @param subject the pooler's address, the DNS name, or the node that a load balancer lacks
  */
 public record ClientProblem(Cause cause, String subject, String detail) {
   /** Each cause has one readiness check. */
@@ -15,6 +15,7 @@ public record ClientProblem(Cause cause, String subject, String detail) {
     POOLER_UNVERIFIED,
     POOLER_SESSION_MODE,
     DNS_NOT_UPDATED,
-    DNS_PORTS
+    DNS_PORTS,
+    LOAD_BALANCER_INCOMPLETE
   }
 }

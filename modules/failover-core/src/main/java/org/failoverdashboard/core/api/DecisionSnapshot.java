@@ -105,6 +105,14 @@ public record DecisionSnapshot(
     return dead("assuming that the primary fails now");
   }
 
+  /**
+   * Like {@link #ifPrimaryDied}, but the host is unresponsive, so the primary may still be running.
+   */
+  public DecisionSnapshot ifHostLost() {
+    return left(node -> node.node().id().equals(observations.cluster().primary()))
+        .dead("assuming that the primary's host fails now");
+  }
+
   /** Returns a copy in which every node of a region has just failed and all instances agree. */
   public DecisionSnapshot ifRegionLost(String region) {
     Predicate<NodeObservations> there = seen -> seen.node().region().equals(region);

@@ -19,16 +19,39 @@ import org.jspecify.annotations.Nullable;
  * @param primary the name of the published primary at that time; null if none
  * @param watchedOnly the cluster is only monitored and its servers must not be changed
  * @param findings most severe first
+ * @param unverified the checks that could not run, each with its reason
  */
 public record Readiness(
     Instant askedAt,
     long askedNanos,
     @Nullable String primary,
     boolean watchedOnly,
-    List<Finding> findings) {
+    List<Finding> findings,
+    List<Finding> unverified) {
   public Readiness {
     findings = List.copyOf(findings);
+    unverified = List.copyOf(unverified);
   }
+
+  /** Creates a result for which every check ran. */
+  public Readiness(
+      Instant askedAt,
+      long askedNanos,
+      @Nullable String primary,
+      boolean watchedOnly,
+      List<Finding> findings) {
+    this(askedAt, askedNanos, primary, watchedOnly, findings, List.of());
+  }
+
+  /** Checks whose failure leaves a node or its clients disconnected after a failover. */
+  public static final Set<String> SETUP_FAULTS =
+      Set.of(
+          "host-access",
+          "host-script",
+          "host-sudo",
+          "replication-login",
+          "rewind-login",
+          "load-balancer-incomplete");
 
   /**
    * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other
@@ -47,14 +70,15 @@ public record Readiness(
           "upstream-unreadable");
 
   private static final Set<String> PREVENT_REWIND =
-      Set.of("no-rewind", "no-rewind-from", "wal-not-retained", "wal-retention-low");
+      Set.of(
+          "no-rewind", "no-rewind-from", "wal-not-retained", "wal-retention-low", "rewind-login");
 
   /** A result without findings. */
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
   /** Returns this result marked as monitored only. */
   public Readiness asMonitorOnly() {
-    return new Readiness(askedAt, askedNanos, primary, true, findings);
+    return new Readiness(askedAt, askedNanos, primary, true, findings, unverified);
   }
 
   /** Returns this result without the findings of one check. */
@@ -64,7 +88,8 @@ public record Readiness(
         askedNanos,
         primary,
         watchedOnly,
-        findings.stream().filter(it -> !it.check().equals(check)).toList());
+        findings.stream().filter(it -> !it.check().equals(check)).toList(),
+        unverified);
   }
 
   /**
@@ -78,7 +103,8 @@ public record Readiness(
         watchedOnly,
         findings.stream()
             .filter(it -> !(it.check().equals("no-sign-in") && Objects.equals(it.node(), primary)))
-            .toList());
+            .toList(),
+        unverified);
   }
 
   /** Returns whether that check prevents detaching a standby. */
@@ -103,7 +129,9 @@ public record Readiness(
   public boolean needsOperator() {
     return !ready()
         || !clusterBlockers(Severity::forbidsSwitchover).isEmpty()
-        || findings.stream().anyMatch(it -> it.severity() == Severity.FORBIDS_BOTH);
+        || findings.stream()
+            .anyMatch(
+                it -> it.severity() == Severity.FORBIDS_BOTH || SETUP_FAULTS.contains(it.check()));
   }
 
   /** Returns the findings of that severity that apply to any candidate. */

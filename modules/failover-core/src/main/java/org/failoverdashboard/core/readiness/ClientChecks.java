@@ -63,7 +63,20 @@ final class ClientChecks {
               Cause.DNS_PORTS,
               "a cluster with a DNS name has nodes on different ports",
               "Clients of {name} may use the wrong port after a failover: {value}.",
-              "Use the same port on all nodes."));
+              "Use the same port on all nodes."),
+          new ReadinessCheck(
+              "load-balancer-incomplete",
+              Severity.WORTH_KNOWING,
+              "a load balancer polls some nodes for writes, but not a promotable one",
+              facts ->
+                  facts.equipment().clientProblems().stream()
+                      .filter(problem -> problem.cause() == Cause.LOAD_BALANCER_INCOMPLETE)
+                      .map(problem ->
+                          new ReadinessCheck.Hit(
+                              facts.cluster().node(problem.subject()), "", problem.detail())),
+              "{node} is unknown to the load balancer at {value}, whose clients cannot write while it is the primary.",
+              "Add a server line for {node} and reload the load balancer. The Connect panel of the cluster page has the HAProxy section.",
+              null));
 
   private ClientChecks() {}
 

@@ -20,14 +20,33 @@ public record DeploymentFacts(
     boolean stopsPrimary,
     @Nullable String controlRegion,
     @Nullable String betterControlRegion,
-    List<ClientProblem> clientProblems) {
+    List<ClientProblem> clientProblems,
+    List<HostCheck> hostChecks) {
 
   public DeploymentFacts(boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {
-    this(rejoins, rejoinsByName, rejoins, controlRegion, null, List.of());
+    this(rejoins, rejoinsByName, rejoins, controlRegion, null, List.of(), List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
     return new DeploymentFacts(
-        rejoins, rejoinsByName, stopsPrimary, controlRegion, betterControlRegion, problems);
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        problems,
+        hostChecks);
+  }
+
+  /** Host access replaces the configured rejoin command. */
+  public DeploymentFacts withHosts(HostFacts hosts) {
+    return new DeploymentFacts(
+        rejoins || hosts.managed(),
+        rejoinsByName || hosts.managed(),
+        stopsPrimary || hosts.managed(),
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hosts.checks());
   }
 }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One readiness check: a condition and the finding it produces. In its texts, {@code {node}} is the
- * server, and {@code {name}} and {@code {value}} are what was found.
+ * server, and {@code {name}} and {@code {value}} are what was found. In a remedy, {@code {address}}
+ * identifies the cluster for {@code failover setup}.
  *
  * @param id stable; used in findings, events and metrics
  * @param when the condition, for the manual
@@ -79,7 +80,7 @@ record ReadinessCheck(
         severityOf(facts, first),
         first.node().map(Node::name).orElse(null),
         first.fill(consequence, names, values),
-        first.fill(remedy, names, values),
+        first.fill(remedy.replace("{address}", facts.address()), names, values),
         statement == null
             ? null
             : found.stream()

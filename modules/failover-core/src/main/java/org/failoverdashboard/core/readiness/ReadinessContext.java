@@ -75,6 +75,15 @@ record ReadinessContext(
     return snapshot.observations().cluster();
   }
 
+  /** Returns the primary's address as the command line takes it. */
+  String address() {
+    return snapshot
+        .observations()
+        .primary()
+        .map(primary -> primary.node().address().toString().replaceFirst(":5432$", ""))
+        .orElse("HOST");
+  }
+
   List<ServerInspection> servers() {
     return acts.servers();
   }

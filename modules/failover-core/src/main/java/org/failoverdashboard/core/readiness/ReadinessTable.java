@@ -34,6 +34,7 @@ public final class ReadinessTable {
               SwitchoverChecks.ROWS,
               ClientChecks.ROWS,
               RecoveryChecks.ROWS,
+              HostChecks.ROWS,
               RejoinChecks.ROWS,
               ProtectionChecks.ROWS,
               RegionChecks.ROWS,
@@ -72,7 +73,14 @@ public final class ReadinessTable {
         snapshot.nowNanos(),
         snapshot.observations().primary().map(seen -> seen.node().name()).orElse(null),
         facts.acts().isMonitorOnly(),
-        facts.found().stream().sorted(Comparator.comparing(Finding::severity)).toList());
+        facts.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
+        unverified(facts));
+  }
+
+  private static List<Finding> unverified(ReadinessContext facts) {
+    return facts.acts().isMonitorOnly()
+        ? List.of()
+        : UnverifiedChecks.ROWS.stream().flatMap(row -> row.findings(facts)).toList();
   }
 
   /** Returns whether the check also applies to a cluster that is only monitored. */

@@ -126,8 +126,7 @@ final class RejoinChecks {
                               && server.setting("data_checksums").equals("off"))
                       .map(server -> Hit.on(server, copyRisk(facts), "")),
               "{node} would need {name}:" + " pg_rewind requires wal_log_hints or data checksums.",
-              "Enable wal_log_hints on all nodes and schedule a restart. Pause the"
-                  + " cluster first, so that the restart cannot trigger a failover.",
+              "Run failover setup {address} --restart on. Or enable wal_log_hints on {node} and on each standby, then run a rolling restart.",
               "ALTER SYSTEM SET wal_log_hints = on"),
           // PostgreSQL's libpq_source.c, init_libpq_conn.
           new ReadinessCheck(
@@ -168,13 +167,13 @@ final class RejoinChecks {
           new ReadinessCheck(
               "no-rejoin-command",
               LONG_WAY_BACK,
-              "no rejoin command is configured",
+              "a node has neither host access nor a rejoin command",
               facts ->
                   facts.equipment().rejoins() || facts.cluster().nodes().size() == 1
                       ? Stream.empty()
                       : Stream.of(Hit.everywhere("", "")),
               "A former primary must be rejoined as a standby manually.",
-              "Set FAILOVER_REJOIN_COMMAND, see docs/operations/rejoin.md.",
+              "Run failover setup {address}, or set FAILOVER_REJOIN_COMMAND.",
               null),
           new ReadinessCheck(
               "rejoins-uncounted",

@@ -63,9 +63,21 @@ public final class VerdictRules {
     }
     return new FailoverVerdict(
         FailoverState.READY,
-        "If the primary fails, %s will be promoted automatically."
+        (survivesHostLoss(now, predicted)
+                ? "If the primary fails, %s will be promoted automatically."
+                : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
             .formatted(predicted.bestCandidate().orElseThrow().node().name()),
         delayMs(now, predicted, delay.orElse(Duration.ZERO)));
+  }
+
+  private static boolean survivesHostLoss(DecisionSnapshot now, Decision predicted) {
+    if (predicted.loss() == null || predicted.loss().splitBrainRisk().isEmpty()) {
+      return true;
+    }
+    DecisionSnapshot lost = now.ifHostLost();
+    Decision decision = lost.decide();
+    return decision.outcome() == DecisionOutcome.FAIL_OVER
+        || RuleTable.failsOverIn(lost, decision).isPresent();
   }
 
   /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */

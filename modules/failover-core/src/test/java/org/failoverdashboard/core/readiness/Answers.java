@@ -118,6 +118,17 @@ final class Answers {
     return this;
   }
 
+  Answers hostCheck(String node, HostCheck.Subject subject, String peer, HostCheck.Status status) {
+    deploymentFacts =
+        deploymentFacts.withHosts(
+            new HostFacts(true, List.of(new HostCheck(node, subject, peer, status, "a detail"))));
+    return this;
+  }
+
+  Answers hostFails(HostCheck.Subject subject, String peer) {
+    return hostCheck("beta", subject, peer, HostCheck.Status.FAILED);
+  }
+
   Answers rejoinFails(String node) {
     rejoinFailures = List.of(new RejoinFailure(cluster.node(node).id(), "no route to host", false));
     return this;

@@ -3,6 +3,7 @@ package org.failoverdashboard.core.readiness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.GeneratedSection;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class ReadinessDocumentTest {
     %s
     """
         .formatted(
-            ReadinessTable.ROWS.stream()
+            Stream.concat(ReadinessTable.ROWS.stream(), UnverifiedChecks.ROWS.stream())
                 .map(ReadinessDocumentTest::row)
                 .collect(Collectors.joining("\n")));
   }
@@ -32,7 +33,7 @@ class ReadinessDocumentTest {
     return "| `%s` | %s | %s | %s | %s |"
         .formatted(
             check.id(),
-            check.severity().words(),
+            UnverifiedChecks.ROWS.contains(check) ? "not verified" : check.severity().words(),
             check.when(),
             check.remedy().replace("|", "\\|"),
             statement == null ? "" : "`" + statement.replace('\n', ' ') + "`");

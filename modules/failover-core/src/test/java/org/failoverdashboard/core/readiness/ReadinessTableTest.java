@@ -83,6 +83,22 @@ class ReadinessTableTest {
 
   private static Stream<Case> cases() {
     return Stream.of(
+        new Case(it -> it.hostFails(HostCheck.Subject.ACCESS, ""), "host-access beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.SCRIPT, ""), "host-script beta"),
+        new Case(
+            it -> it.hostFails(HostCheck.Subject.SCRIPT_VERSION, ""), "host-script-outdated beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.SUDO, ""), "host-sudo beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.SPACE, ""), "host-space beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.REWIND_LOGIN, "gamma"), "rewind-login beta"),
+        new Case(
+            it -> it.hostFails(HostCheck.Subject.REPLICATION_LOGIN, "gamma"),
+            "replication-login beta"),
+        new Case(
+            it -> it.hostFails(HostCheck.Subject.STREAMING_LOGIN, "gamma"),
+            "standbys-cannot-follow",
+            "replication-login beta"),
+        new Case(
+            it -> it.clientProblem(Cause.LOAD_BALANCER_INCOMPLETE), "load-balancer-incomplete"),
         new Case(
             _ -> new Answers(TestCluster.healthy().region("gamma", "region-alpha")),
             "region-loses-data",
@@ -814,5 +830,29 @@ class ReadinessTableTest {
 
     assertThat(found.consequence()).contains("feed in database shop, pglogical 77 in");
     assertThat(found.statement()).isEqualTo("ALTER SUBSCRIPTION feed DISABLE;\nSELECT disable();");
+  }
+
+  @Test
+  void listsChecksThatCouldNotRun() {
+    assertThat(healthy().readiness().unverified()).isEmpty();
+
+    Readiness readiness =
+        healthy()
+            .refuses("gamma", "08001")
+            .lacks("watch")
+            .hostCheck("beta", HostCheck.Subject.SPACE, "", HostCheck.Status.UNVERIFIED)
+            .readiness();
+
+    assertThat(readiness.unverified())
+        .extracting(Finding::check)
+        .containsExactly("server-checks", "privileged-checks", "host-checks");
+    assertThat(readiness.unverified().getLast().consequence())
+        .isEqualTo("Not checked on beta: free space (a detail).");
+  }
+
+  @Test
+  void failedHostCheckNeedsAnOperator() {
+    assertThat(healthy().hostFails(HostCheck.Subject.ACCESS, "").readiness().needsOperator())
+        .isTrue();
   }
 }

@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
 
@@ -127,5 +128,22 @@ class VerdictRulesTest {
     assertThat(verdict(TestCluster.healthy(), checks).reason()).contains("writes would block");
     assertThat(verdict(TestCluster.healthy().paused(), checks).reason())
         .contains("refused", "paused");
+  }
+
+  @Test
+  void asynchronousVerdictSaysThatALostHostNeedsAnOperator() {
+    TestCluster cluster =
+        new TestCluster()
+            .synchronous("")
+            .writes("alpha", 1000)
+            .streams("beta", 1000)
+            .streams("gamma", 1000)
+            .maxLossBytes(1000);
+
+    assertThat(verdict(cluster.onSilenceWithoutQuorum(FailureResponse.ALERT)).reason())
+        .startsWith("If PostgreSQL crashes")
+        .endsWith("host needs an operator.");
+    assertThat(verdict(cluster.onSilenceWithoutQuorum(FailureResponse.FAIL_OVER)).reason())
+        .startsWith("If the primary fails");
   }
 }

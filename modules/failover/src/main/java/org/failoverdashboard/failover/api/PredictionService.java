@@ -31,4 +31,7 @@ public interface PredictionService {
 
   /** Returns whether {@link #assessAll} would find the cluster ready. Cheap during an outage. */
   boolean isReady(ClusterId cluster);
+
+  /** Predicts each kind of failure of the primary; empty if the cluster has none. */
+  Map<FailureScope, FailoverPrediction> byScope(ClusterId cluster);
 }

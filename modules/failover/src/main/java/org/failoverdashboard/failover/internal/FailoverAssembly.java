@@ -2,12 +2,14 @@ package org.failoverdashboard.failover.internal;
 
 import java.lang.System.Logger;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.TokenBucket;
+import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.StepTimeouts;
@@ -25,6 +27,8 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.ClientPaths;
+import org.failoverdashboard.failover.api.HostAccessService;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
@@ -40,6 +44,10 @@ import org.failoverdashboard.failover.internal.clients.ClientRouter;
 import org.failoverdashboard.failover.internal.clients.RouteStore;
 import org.failoverdashboard.failover.internal.clients.RoutingContext;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
+import org.failoverdashboard.failover.internal.hosts.HostAccessStore;
+import org.failoverdashboard.failover.internal.hosts.HostMonitor;
+import org.failoverdashboard.failover.internal.hosts.HostScript;
+import org.failoverdashboard.failover.internal.hosts.SshHostScript;
 import org.failoverdashboard.failover.internal.kubernetes.CloudNativePgClient;
 import org.failoverdashboard.failover.internal.lost.LostTransactionStore;
 import org.failoverdashboard.failover.internal.maintenance.DefaultMaintenanceJobService;
@@ -103,6 +111,11 @@ public final class FailoverAssembly {
   private final EventEmitter emitter;
   private final LostTransactionStore lostTransactions;
   private final Optional<RejoinAction> rejoinAction;
+  private final RejoinCommand rejoinCommand;
+  private final HostAccessStore hostAccess;
+  private final HostScript hostScript;
+  private final HostMonitor hostMonitor;
+  private final LoadBalancerPolls loadBalancerPolls;
   private final TokenBucket considered;
   private final JdbcFailoverRepository repository;
   private final JdbcVoteStore jdbcVoteStore;
@@ -141,7 +154,20 @@ public final class FailoverAssembly {
     this.lostTransactions =
         new LostTransactionStore(
             given.database(), given.cipher(), given.events(), emitter, Actor.observer(observer));
-    this.rejoinAction = rejoinCommand().map(it -> it.in(given.threads()));
+    this.hostAccess =
+        new HostAccessStore(
+            given.database(), given.cipher(), given.events(), emitter, given.time());
+    this.hostScript = new SshHostScript(hostAccess, given.time());
+    this.hostMonitor = new HostMonitor(hostScript, given.threads(), given.time());
+    this.loadBalancerPolls = new LoadBalancerPolls(given.time());
+    this.rejoinCommand =
+        new RejoinCommand(
+            given.rejoinCommand().orElse(""),
+            hostScript,
+            given.rejoinLimit(),
+            lostTransactions::save,
+            given.time());
+    this.rejoinAction = Optional.of(rejoinCommand.in(given.threads()));
     this.considered = new TokenBucket(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
     this.repository =
         new JdbcFailoverRepository(
@@ -190,6 +216,7 @@ public final class FailoverAssembly {
             given.monitors(),
             snapshotFactory::ifPrimaryLost,
             this::deploymentFacts,
+            hostMonitor,
             ownershipStore::of,
             managers,
             markerWriter::reconcile,
@@ -210,7 +237,7 @@ public final class FailoverAssembly {
                 given.time()),
             given.threads(),
             errors::failed);
-    readiness.includeClientProblems(clients::problems);
+    readiness.includeClientProblems(this::clientProblems);
     this.logicalSlots =
         new LogicalSlotReconciler(
             given.connections(),
@@ -314,6 +341,7 @@ public final class FailoverAssembly {
                 new Job(
                     "read the instances",
                     () -> snapshotFactory.observers(jdbcVoteStore.observers())),
+                new Job("read the host access", hostAccess::refresh),
                 new Job("read the running failovers", supervisorRegistry::readRecords),
                 new Job("maintain logical slots", logicalSlots::reconcile),
                 new Job("advance evacuations and failbacks", regionMoveExecutor::reconcile),
@@ -360,11 +388,12 @@ public final class FailoverAssembly {
     return new DeploymentFacts(
         given.rejoinCommand().isPresent(),
         given.rejoinCommand().filter(RejoinCommand::usesApplicationName).isPresent(),
-        rejoinAction.filter(RejoinAction::canStop).isPresent(),
+        rejoinCommand.callsScript(),
         controlRegion.orElse(null),
         controlRegion
             .flatMap(region -> ControlPlacement.betterRegion(region, instances, primaryRegions()))
             .orElse(null),
+        List.of(),
         List.of());
   }
 
@@ -467,7 +496,9 @@ public final class FailoverAssembly {
         operationService(),
         clients,
         given.hooks(),
-        rejoinCommand(),
+        rejoinCommand,
+        hostScript,
+        hostMonitor,
         lease,
         emitter,
         given.time());
@@ -477,11 +508,21 @@ public final class FailoverAssembly {
     return maintenanceJobs;
   }
 
-  private Optional<RejoinCommand> rejoinCommand() {
-    return given
-        .rejoinCommand()
-        .map(words ->
-            new RejoinCommand(words, given.rejoinLimit(), lostTransactions::save, given.time()));
+  HostAccessService hostAccess() {
+    return hostAccess;
+  }
+
+  LoadBalancerPolls loadBalancerPolls() {
+    return loadBalancerPolls;
+  }
+
+  private List<ClientProblem> clientProblems(ClusterId cluster) {
+    List<ClientProblem> problems = new ArrayList<>(clients.problems(cluster));
+    given
+        .monitors()
+        .cluster(cluster)
+        .ifPresent(it -> problems.addAll(loadBalancerPolls.problems(it.observations().cluster())));
+    return problems;
   }
 
   private RejoinCoordinator rejoiner() {

@@ -22,7 +22,9 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.ClientPaths;
+import org.failoverdashboard.failover.api.HostAccessService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
@@ -191,5 +193,17 @@ class FailoverBeans {
   @Singleton
   MaintenanceJobService maintenanceJobs(FailoverAssembly failover) {
     return failover.maintenanceJobs();
+  }
+
+  @Produces
+  @Singleton
+  HostAccessService hostAccess(FailoverAssembly failover) {
+    return failover.hostAccess();
+  }
+
+  @Produces
+  @Singleton
+  LoadBalancerPolls loadBalancerPolls(FailoverAssembly failover) {
+    return failover.loadBalancerPolls();
   }
 }

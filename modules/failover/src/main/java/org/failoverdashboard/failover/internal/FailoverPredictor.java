@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,11 +19,14 @@ import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 /** Predicts the decision for the failure of a primary or a region. */
 final class FailoverPredictor implements PredictionService {
@@ -136,22 +140,47 @@ final class FailoverPredictor implements PredictionService {
         snapshotFactory.predictMassFailure(node -> node.region().equals(region));
     return monitors.all().stream()
         .filter(seen -> touches(seen.observations().cluster(), region))
-        .map(seen -> {
-          Cluster cluster = seen.observations().cluster();
-          DecisionSnapshot without =
-              snapshotFactory
-                  .forPredictionWithout(region, seen)
-                  .ifLeading()
-                  .withMassFailure(massFailure)
-                  .ifRegionLost(region);
-          return explanation(
-              cluster,
-              losesPrimary(cluster, region),
-              controlRegion.filter(region::equals).isPresent()
-                  ? without.ifControlDatabaseLost()
-                  : without);
-        })
+        .map(observed -> withoutRegion(observed, region, massFailure))
         .toList();
+  }
+
+  private FailoverPrediction withoutRegion(
+      ClusterObserved observed, String region, @Nullable MassFailure massFailure) {
+    Cluster cluster = observed.observations().cluster();
+    DecisionSnapshot without =
+        snapshotFactory
+            .forPredictionWithout(region, observed)
+            .ifLeading()
+            .withMassFailure(massFailure)
+            .ifRegionLost(region);
+    return explanation(
+        cluster,
+        losesPrimary(cluster, region),
+        controlRegion.filter(region::equals).isPresent()
+            ? without.ifControlDatabaseLost()
+            : without);
+  }
+
+  @Override
+  public Map<FailureScope, FailoverPrediction> byScope(ClusterId id) {
+    ClusterObserved observed = monitors.cluster(id).orElse(null);
+    if (observed == null || observed.observations().primary().isEmpty()) {
+      return Map.of();
+    }
+    Cluster cluster = observed.observations().cluster();
+    String region = observed.observations().primary().orElseThrow().node().region();
+    DecisionSnapshot now = snapshotFactory.ifPrimaryLost(observed).ifLeading();
+    return new EnumMap<>(
+        Map.of(
+            FailureScope.PROCESS,
+            explanation(cluster, true, now.ifPrimaryDied()),
+            FailureScope.HOST,
+            explanation(cluster, true, now.ifHostLost()),
+            FailureScope.REGION,
+            withoutRegion(
+                observed,
+                region,
+                snapshotFactory.predictMassFailure(node -> node.region().equals(region)))));
   }
 
   private static boolean touches(Cluster cluster, String region) {

@@ -39,7 +39,7 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
       Node target,
       Readiness readiness) {
     NodeObservations primary = observations.primary().orElseThrow();
-    RejoinAction action = context.rejoin().filter(RejoinAction::canStop).orElse(null);
+    RejoinAction action = context.rejoin().filter(it -> it.canStop(primary.node())).orElse(null);
     if (action == null || !readiness.rewindMayFail(target)) {
       return NONE;
     }

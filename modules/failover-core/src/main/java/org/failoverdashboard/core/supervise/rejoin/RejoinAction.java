@@ -77,8 +77,13 @@ public interface RejoinAction {
    */
   void begin(Request request, Consumer<Result> ended);
 
+  /** Whether there is a command for this node. */
+  default boolean isAvailable(Node node) {
+    return true;
+  }
+
   /** Whether {@link #stopForSwitchover} is available. */
-  default boolean canStop() {
+  default boolean canStop(Node node) {
     return false;
   }
 

@@ -300,8 +300,12 @@ public final class RejoinCoordinator {
         && schedule.startIfDue(
             node,
             primary,
-            rejoinAction.isPresent() && failures.isRetryRequested(id),
+            hasCommand(node.node()) && failures.isRetryRequested(id),
             time.nanoTime());
+  }
+
+  private boolean hasCommand(Node node) {
+    return rejoinAction.filter(action -> action.isAvailable(node)).isPresent();
   }
 
   private RejoinSchedule schedule(Node node) {
@@ -311,7 +315,7 @@ public final class RejoinCoordinator {
   private void start(Stranded stranded) {
     Cluster cluster = stranded.cluster();
     Node node = stranded.node();
-    if (rejoinAction.isEmpty() || stranded.onlyCopy()) {
+    if (!hasCommand(node) || stranded.onlyCopy()) {
       write(
           stranded.incident(),
           cluster,

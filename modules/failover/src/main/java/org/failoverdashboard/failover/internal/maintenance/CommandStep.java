@@ -22,7 +22,6 @@ import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
 import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
-import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -162,15 +161,20 @@ final class CommandStep {
     }
   }
 
+  /** A configured command comes first, because it may also install packages. */
   private void restart(Node node) throws InterruptedException {
     Map<String, String> values = new HashMap<>(Hook.values("node", node));
     values.put("cluster", cluster);
     CommandRunner.Result result =
-        CommandRunner.run(
-            context.commands().arguments(Hook.RESTART, cluster, values),
-            timeout(),
-            this::whileRunning,
-            context.time());
+        context.commands().has(Hook.RESTART, cluster)
+            ? CommandRunner.run(
+                context.commands().arguments(Hook.RESTART, cluster, values),
+                timeout(),
+                this::whileRunning,
+                context.time())
+            : context
+                .hostScript()
+                .run(node, List.of("restart"), timeout(), this::whileRunning, _ -> {});
     run.recordOutput(result.output());
     if (!result.succeeded()) {
       throw new StepException("The restart command " + result.summary());
@@ -182,7 +186,6 @@ final class CommandStep {
     RejoinAction.Result result =
         context
             .rejoin()
-            .orElseThrow()
             .rebuild(
                 new RejoinAction.Request(
                     seen.cluster(),
@@ -331,10 +334,8 @@ final class CommandStep {
   }
 
   private Duration timeout() {
-    return context
-        .rejoin()
-        .filter(_ -> action == StepAction.REBUILD)
-        .map(RejoinCommand::limit)
-        .orElseGet(() -> context.commands().timeout(Hook.RESTART, cluster));
+    return action == StepAction.REBUILD
+        ? context.rejoin().limit()
+        : context.commands().timeout(Hook.RESTART, cluster);
   }
 }

@@ -151,6 +151,11 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
     JobProgress before = failed.progress();
     String primary = seen.primary().orElseThrow().node().name();
     boolean samePrimary = primary.equals(before.primary());
+    List<String> hostBlockers =
+        samePrimary ? JobPlanner.hostBlockers(context, before.remaining(), seen) : List.of();
+    if (!hostBlockers.isEmpty()) {
+      throw conflict(String.join(" ", hostBlockers));
+    }
     List<JobStep> steps = new ArrayList<>(before.completed());
     steps.addAll(
         samePrimary

@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.failoverdashboard.common.events.Actor;
@@ -15,6 +14,8 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.internal.hosts.HostMonitor;
+import org.failoverdashboard.failover.internal.hosts.HostScript;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -32,7 +33,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * The dependencies of maintenance jobs.
  *
  * @param editor applies an inventory edit and refreshes the inventory
- * @param rejoin empty if no rejoin command is configured
  */
 public record JobContext(
     JobStore store,
@@ -46,7 +46,9 @@ public record JobContext(
     OperationService operations,
     Poolers poolers,
     HookSettings commands,
-    Optional<RejoinCommand> rejoin,
+    RejoinCommand rejoin,
+    HostScript hostScript,
+    HostMonitor hosts,
     Leadership leadership,
     EventEmitter emitter,
     Time time) {

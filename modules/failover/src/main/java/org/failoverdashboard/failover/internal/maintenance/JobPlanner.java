@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds one plan from the current state of a cluster. */
 final class JobPlanner {
   private static final String NO_REJOIN =
-      "No rejoin command is configured. Set FAILOVER_REJOIN_COMMAND.";
+      "No rejoin command is configured. Set FAILOVER_REJOIN_COMMAND, or run failover setup.";
 
   private final JobContext context;
   private final JobRequest request;
@@ -57,10 +57,15 @@ final class JobPlanner {
       return Optional.of(
           "The cluster is only monitored. Use its own manager, for example patronictl restart or reinit.");
     }
-    if (kind == JobKind.RESTART && !context.commands().has(Hook.RESTART, cluster.name())) {
-      return Optional.of("No restart command is configured. Set FAILOVER_RESTART_COMMAND.");
+    if (kind == JobKind.RESTART
+        && !context.commands().has(Hook.RESTART, cluster.name())
+        && cluster.nodes().stream()
+            .anyMatch(node -> !node.maintenance() && context.hostScript().access(node).isEmpty())) {
+      return Optional.of(
+          "No restart command is configured. Set FAILOVER_RESTART_COMMAND, or run failover setup.");
     }
-    if (kind == JobKind.REBUILD && context.rejoin().isEmpty()) {
+    if (kind == JobKind.REBUILD
+        && cluster.nodes().stream().noneMatch(context.rejoin()::isAvailable)) {
       return Optional.of(NO_REJOIN);
     }
     if (cluster.paused() && kind != JobKind.REBUILD) {
@@ -117,7 +122,40 @@ final class JobPlanner {
     } else if (blockers.isEmpty()) {
       planRestart(seen.primary().orElseThrow().node().name(), earlier);
     }
+    if (blockers.isEmpty() && !steps.isEmpty()) {
+      blockers.addAll(hostBlockers(context, steps, seen));
+      if (steps.stream()
+          .flatMap(step -> seen.cluster().node(step.node()).stream())
+          .anyMatch(node -> context.hostScript().access(node).isEmpty())) {
+        warnings.add(
+            "Configured commands cannot be tested in advance. Run failover setup to have the hosts checked.");
+      }
+    }
     return new MaintenancePlan(steps, blockers, warnings.stream().distinct().toList());
+  }
+
+  /** Checks the hosts now, and returns the failures that the steps would run into. */
+  static List<String> hostBlockers(
+      JobContext context, List<JobStep> steps, ClusterObservations observations) {
+    Node primary = observations.primary().orElseThrow().node();
+    try {
+      return context.hosts().check(observations).stream()
+          .filter(check ->
+              steps.stream()
+                  .anyMatch(step ->
+                      step.node().equals(check.node())
+                          && check.blocksJob(
+                              step.action() == StepAction.REBUILD ? primary.name() : null)))
+          .map(check ->
+              "%s failed the check of its %s: %s. Run failover setup %s."
+                  .formatted(check.node(), check.label(), check.detail(), primary.address()))
+          .distinct()
+          .sorted()
+          .toList();
+    } catch (InterruptedException shutdown) {
+      Thread.currentThread().interrupt();
+      return List.of("The hosts were not checked, because this instance is shutting down.");
+    }
   }
 
   private void planRebuild(NodeObservations node) {
@@ -125,6 +163,9 @@ final class JobPlanner {
     if (node.node().id().equals(seen.cluster().primary())) {
       blockers.add(name + " is the primary. Switch over first.");
       return;
+    }
+    if (!context.rejoin().isAvailable(node.node())) {
+      blockers.add(NO_REJOIN);
     }
     steps.add(StepAction.REBUILD.on(name));
     Node primary = seen.primary().orElseThrow().node();
@@ -242,7 +283,8 @@ final class JobPlanner {
               + ". Fix this, or restart the primary in place.");
       return null;
     }
-    if (context.rejoin().isEmpty()) {
+    if (!seen.cluster().nodes().stream()
+        .allMatch(node -> node.maintenance() || context.rejoin().isAvailable(node))) {
       blockers.add("The former primary could not rejoin after the switchover. " + NO_REJOIN);
     }
     if (context.inventory().clientRouting(seen.cluster().id()).poolers().isEmpty()) {

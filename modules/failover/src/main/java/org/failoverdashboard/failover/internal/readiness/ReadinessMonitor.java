@@ -30,6 +30,7 @@ import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
+import org.failoverdashboard.core.readiness.HostFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.ReadinessTable;
@@ -42,6 +43,7 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -98,6 +100,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** The client problems that the last check of each cluster included. */
   private final Map<ClusterId, List<ClientProblem>> checkedProblems = new ConcurrentHashMap<>();
 
+  /** The host checks that the last check of each cluster included. */
+  private final Map<ClusterId, HostFacts> checkedHosts = new ConcurrentHashMap<>();
+
+  private final HostMonitor hosts;
   private final ServerInspector inspector;
   private final WalRetentionWriter walRetention;
   private final MonitoringService monitors;
@@ -131,6 +137,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       MonitoringService monitors,
       Function<ClusterObserved, DecisionSnapshot> situation,
       Supplier<DeploymentFacts> deploymentFacts,
+      HostMonitor hosts,
       Function<ClusterId, OwnershipRecord> titles,
       ManagerClient managerClient,
       BiPredicate<ClusterObserved, OwnershipResolver> holds,
@@ -145,6 +152,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     this.monitors = monitors;
     this.situation = situation;
     this.deploymentFacts = deploymentFacts;
+    this.hosts = hosts;
     this.titles = titles;
     this.managerClient = managerClient;
     this.holds = holds;
@@ -184,6 +192,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     List<ClusterObserved> all = monitors.all();
     known.keySet().retainAll(all.stream().map(ReadinessMonitor::id).collect(Collectors.toSet()));
     checkedProblems.keySet().retainAll(known.keySet());
+    checkedHosts.keySet().retainAll(known.keySet());
+    hosts.startDue(all.stream().map(ClusterObserved::observations).toList());
     Map<Boolean, List<ClusterObserved>> alone =
         all.stream().collect(Collectors.partitioningBy(ReadinessMonitor::isAlone));
     Map<ClusterId, ClusterObserved> due = new LinkedHashMap<>();
@@ -208,6 +218,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Known before = known.get(id(seen));
     return before == null
         || !clientProblems.apply(id(seen)).equals(checkedProblems.getOrDefault(id(seen), List.of()))
+        || !hosts.facts(seen.observations()).equals(checkedHosts.get(id(seen)))
         || !before.cluster().equals(seen.observations().cluster())
         || !ServerInspector.unavailableNodes(seen).containsAll(before.away())
         || !before.problems().equals(RecoveryChecks.observedProblems(seen.observations()))
@@ -311,6 +322,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     if (seen == null || !isSeen(seen) || isActedOn(seen)) {
       return latest(cluster);
     }
+    if (!hosts.check(seen.observations()).isEmpty()) {
+      // An unreachable host takes seconds, in which the cluster may have changed.
+      seen = monitors.cluster(cluster).orElse(seen);
+    }
     Readiness checked = checkNow(seen);
     return Optional.of(maintainSettings(seen, MOMENT) ? check(seen) : checked);
   }
@@ -362,7 +377,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .findFirst()
                 .orElseGet(() -> inspector.inspect(node, observed));
     OwnershipResolver servers = ownership(cluster, inspection, UnaryOperator.identity());
-    return ReadinessTable.of(situation.apply(observed), deploymentFacts.get(), servers, time.now())
+    return ReadinessTable.of(
+            situation.apply(observed),
+            deploymentFacts.get().withHosts(hosts.facts(observed.observations())),
+            servers,
+            time.now())
         .afterPrimaryFailure();
   }
 
@@ -417,10 +436,12 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         holds.test(seen, found) ? found : ownership(cluster, inspecting, entitling);
     List<ClientProblem> problems = clientProblems.apply(cluster.id());
     checkedProblems.put(cluster.id(), problems);
+    HostFacts hostFacts = hosts.facts(seen.observations());
+    checkedHosts.put(cluster.id(), hostFacts);
     Readiness now =
         ReadinessTable.of(
             situation.apply(seen),
-            deploymentFacts.get().withClientProblems(problems),
+            deploymentFacts.get().withClientProblems(problems).withHosts(hostFacts),
             acts,
             time.now());
     Optional<Readiness> last = latest(cluster.id());

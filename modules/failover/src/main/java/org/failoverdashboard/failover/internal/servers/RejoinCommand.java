@@ -18,12 +18,13 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Request;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.failover.internal.hosts.HostScript;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Runs the configured command that rejoins a former primary as a standby. The template is split at
- * whitespace and run without a shell; docs/operations/rejoin.md lists its placeholders.
+ * Rejoins a node through the host script, or else through the configured command. Its template is
+ * split at whitespace and run without a shell; docs/operations/rejoin.md lists its placeholders.
  *
  * <p>Invariant: the command ends when its process exits, even if a child such as the server keeps
  * its output open.
@@ -55,17 +56,25 @@ public final class RejoinCommand {
     void save(Request request, String lines) throws SQLException;
   }
 
+  private static final List<String> HOST_ACTION =
+      List.of("rejoin", "{node}", "{primary_host}", "{primary_port}", STANDBY_NAME);
+
   private final List<String> template;
+  private final HostScript hostScript;
   private final ReportStore reports;
   private final Duration limit;
   private final Time time;
 
   /**
+   * @param template blank if no command is configured
    * @param limit the timeout of the command
    */
-  public RejoinCommand(String template, Duration limit, ReportStore reports, Time time) {
+  public RejoinCommand(
+      String template, HostScript hostScript, Duration limit, ReportStore reports, Time time) {
+    this.hostScript = hostScript;
     this.reports = reports;
-    this.template = Arrays.stream(template.strip().split("\\s+")).toList();
+    this.template =
+        template.isBlank() ? List.of() : Arrays.stream(template.strip().split("\\s+")).toList();
     this.limit = limit;
     this.time = time;
   }
@@ -89,8 +98,13 @@ public final class RejoinCommand {
     }
 
     @Override
-    public boolean canStop() {
-      return callsScript();
+    public boolean isAvailable(Node node) {
+      return RejoinCommand.this.isAvailable(node);
+    }
+
+    @Override
+    public boolean canStop(Node node) {
+      return hasHostAccess(node) || callsScript();
     }
 
     @Override
@@ -151,18 +165,29 @@ public final class RejoinCommand {
             "{primary_port}",
             Integer.toString(primary.replicationAddress().port()));
     return Stream.concat(
-            template.stream().map(word -> filled(word, values)), options(requirement).stream())
+            (hasHostAccess(node) ? HOST_ACTION : template)
+                .stream().map(word -> filled(word, values)),
+            options(request.node(), requirement).stream())
         .toList();
   }
 
   /** Other commands keep their arguments, because additional ones could break them. */
-  private List<String> options(Requirement requirement) {
-    return callsScript() && requirement != Requirement.NONE
+  private List<String> options(Node node, Requirement requirement) {
+    return (hasHostAccess(node) || callsScript()) && requirement != Requirement.NONE
         ? List.of("--require", requirement.name().toLowerCase(Locale.ROOT).replace('_', '-'))
         : List.of();
   }
 
-  private boolean callsScript() {
+  public boolean isAvailable(Node node) {
+    return !template.isEmpty() || hasHostAccess(node);
+  }
+
+  private boolean hasHostAccess(Node node) {
+    return hostScript.access(node).isPresent();
+  }
+
+  /** Whether the configured command takes the arguments of rejoin.sh. */
+  public boolean callsScript() {
     return CALLS_SCRIPT.matcher(String.join(" ", template)).find();
   }
 
@@ -201,9 +226,11 @@ public final class RejoinCommand {
   private Result run(Request request, Requirement requirement, BooleanSupplier proceed)
       throws InterruptedException {
     RejoinOutput printed = new RejoinOutput(lines -> reports.save(request, lines));
+    List<String> arguments = arguments(request, requirement);
     CommandRunner.Result result =
-        CommandRunner.stream(
-            arguments(request, requirement), limit, proceed, printed::append, time);
+        template.isEmpty() || hasHostAccess(request.node())
+            ? hostScript.run(request.node(), arguments, limit, proceed, printed::append)
+            : CommandRunner.stream(arguments, limit, proceed, printed::append, time);
     String output = printed.finish();
     if (result.exitCode() == null) {
       return new Result(false, "it " + result.outcome());
@@ -211,6 +238,8 @@ public final class RejoinCommand {
     return new Result(
         result.succeeded(),
         output,
-        !result.succeeded() && !options(requirement).isEmpty() && output.contains(USAGE));
+        !result.succeeded()
+            && !options(request.node(), requirement).isEmpty()
+            && output.contains(USAGE));
   }
 }

@@ -28,6 +28,8 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
+import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -81,6 +83,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             this,
             seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
             () -> new DeploymentFacts(true, true, null),
+            new HostMonitor(new FakeHostScript(), Thread.ofVirtual().factory(), new SystemTime()),
             cluster -> OwnershipRecord.of(INSTALLATION),
             ManagerClient.NONE,
             (cluster, acts) -> true,

@@ -33,6 +33,8 @@ import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
+import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
+import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.orders.OperationPreview;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
@@ -63,12 +65,14 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   private boolean declared;
   private List<Node> nodes = List.of(node("alpha", 1), node("beta", 2));
   private long nanos;
+  private final FakeHostScript hostScript = new FakeHostScript();
   private final ReadinessMonitor watch =
       new ReadinessMonitor(
           this,
           this,
           seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
           () -> new DeploymentFacts(true, true, null),
+          new HostMonitor(hostScript, FakeLeaderInstance::inPlace, this),
           cluster -> OwnershipRecord.of(new UUID(0, 9)),
           new DeclaredPatroni(),
           (cluster, acts) -> true,
@@ -395,5 +399,20 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   @Override
   public void sleep(Duration duration) {
     nanos += duration.toNanos();
+  }
+
+  @Test
+  void hostResultsExpireAndThenCountAsUnverified() throws InterruptedException {
+    answering.addAll(List.of("alpha", "beta"));
+    hostScript.respond(127, "failover-host: not found");
+    ClusterObserved cluster = all().getFirst();
+    assertThat(watch.now(cluster.observations().cluster().id()).orElseThrow().findings())
+        .extracting(Finding::check)
+        .contains("host-script");
+
+    nanos += Duration.ofHours(1).toNanos();
+
+    assertThat(watch.checkNow(cluster).unverified())
+        .anyMatch(check -> check.consequence().contains("the check is pending"));
   }
 }

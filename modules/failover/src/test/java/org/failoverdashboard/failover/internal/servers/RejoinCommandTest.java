@@ -13,6 +13,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
+import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -110,7 +111,12 @@ class RejoinCommandTest {
   @Timeout(20)
   void stopsCommandOnTimeout() throws InterruptedException {
     RejoinCommand command =
-        new RejoinCommand("sleep 60", Duration.ofMillis(200), (_, _) -> {}, new SystemTime());
+        new RejoinCommand(
+            "sleep 60",
+            new FakeHostScript(),
+            Duration.ofMillis(200),
+            (_, _) -> {},
+            new SystemTime());
 
     Result result = command.run(request("pg_old", true));
 
@@ -125,7 +131,12 @@ class RejoinCommandTest {
     Path started = directory.resolve("started");
     Files.writeString(script, "sleep 60 & echo $! > " + started + "; wait");
 
-    new RejoinCommand("bash " + script, Duration.ofSeconds(1), (_, _) -> {}, new SystemTime())
+    new RejoinCommand(
+            "bash " + script,
+            new FakeHostScript(),
+            Duration.ofSeconds(1),
+            (_, _) -> {},
+            new SystemTime())
         .run(request("pg_old", true));
 
     long copy = Long.parseLong(Files.readString(started).strip());
@@ -165,7 +176,8 @@ class RejoinCommandTest {
   }
 
   private static RejoinCommand command(String template) {
-    return new RejoinCommand(template, Duration.ofSeconds(10), (_, _) -> {}, new SystemTime());
+    return new RejoinCommand(
+        template, new FakeHostScript(), Duration.ofSeconds(10), (_, _) -> {}, new SystemTime());
   }
 
   private static Node node(String name, int number) {

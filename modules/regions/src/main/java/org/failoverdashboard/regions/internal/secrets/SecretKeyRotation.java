@@ -65,6 +65,7 @@ public final class SecretKeyRotation {
               OF_NODE),
           new EncryptedColumn(
               "standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
+          new EncryptedColumn("SSH keys", "ssh_key", "id", "sealed_key", "id"),
           new EncryptedColumn("token signing keys", "signing_key", "id", "sealed_pair", "id"),
           new EncryptedColumn(
               "identity provider tokens",

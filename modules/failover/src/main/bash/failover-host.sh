@@ -1,0 +1,127 @@
+#!/usr/bin/env bash
+# The only command that the SSH key of Failover Dashboard can run. `failover setup` installs it; see
+# docs/operations/setup.md. PORT selects the local server, whose settings are in /etc/failover-host/PORT.conf.
+#
+#   failover-host PORT check [HOST:PORT...]    tests this host and its logins to other nodes, and changes nothing
+#   failover-host PORT restart
+#   failover-host PORT rejoin NODE PRIMARY_HOST PRIMARY_PORT APPLICATION_NAME [--require FEATURE]
+set -euo pipefail
+PATH=$PATH:/usr/sbin:/sbin
+self=$(readlink -f "$0")
+rejoin=${self%/*}/failover-rejoin
+PEERS= # the replication addresses of the cluster's nodes
+
+refuse() { echo "failover-host: $1" >&2; exit "${2:-2}"; }
+usage() { refuse 'only the actions check, restart and rejoin are allowed'; }
+is_peer() { [[ " $PEERS " == *" $1 "* ]]; }
+
+# run_check NAME PEER COMMAND...: prints one result. A command that cannot run its test exits with 77.
+run_check() {
+  local output status=passed
+  output=$("${@:3}" 2>&1) || { [ $? = 77 ] && status=unverified || status=failed; }
+  output=$(grep -m 1 -E 'FATAL|ERROR' <<<"$output" || head -n 1 <<<"$output")
+  output=${output#rejoin: }
+  printf 'check\t%s\t%s\t%s\t%.400s\n' "$1" "$2" "$status" "${output#*connection to server * failed: }"
+}
+
+check_sudo() {
+  local unit=${systemd_unit-} action
+  [ -n "$unit" ] || return 0
+  for action in start stop; do
+    sudo -n -l systemctl "$action" "$unit" >/dev/null 2>&1 || die "$owner may not run 'sudo systemctl $action $unit'"
+  done
+}
+
+check_space() {
+  local place free used
+  for place in "$DATA" "$DATA/pg_wal" "$DATA"/pg_tblspc/*; do
+    [ -d "$place" ] || continue
+    free=$(($(df -k --output=avail "$place/" | tail -n 1) >> 10))
+    [ "$free" -ge 1024 ] || die "only $free MB are free in $place"
+    [ "$place" != "$DATA/pg_wal" ] || continue
+    used=$(timeout 4 du -sxm --exclude=pg_wal "$place/" 2>/dev/null | cut -f 1)
+    [ -n "$used" ] || { echo "measuring $place took more than 4 s"; return 77; }
+    [ "$free" -gt "$used" ] || die "a full copy in $place would need $used MB, but only $free MB are free"
+  done
+}
+
+# login PEER PARAMETERS STATEMENT
+login() {
+  is_peer "$1" || die "$1 is not among the PEERS in $settings"
+  as_postgres timeout 6 psql -w -XAtq -d "$2 host=${1%:*} port=${1##*:} connect_timeout=4" -c "$3" >/dev/null
+}
+
+check_rewind() {
+  [ -n "$REWIND" ] || { echo "REWIND is empty in $settings"; return 77; }
+  login "$1" "$REWIND" "SELECT pg_ls_dir('pg_tblspc', true, false), pg_stat_file('PG_VERSION', true),
+    pg_read_binary_file('PG_VERSION'), pg_read_binary_file('PG_VERSION', 0, 1, true)"
+}
+
+# After a failover, a standby logs in with its own primary_conninfo. That may hold a password, so it stays inside psql.
+check_streaming() {
+  [ -e "$DATA/standby.signal" ] || return 0
+  is_peer "$1" || return 77
+  local psql=(timeout 6 psql -w -XAtq -h "$(sed -n 5p "$DATA/postmaster.pid" 2>/dev/null)" -p "$port" -d postgres)
+  as_postgres "${psql[@]}" -c SELECT >/dev/null || return 77
+  as_postgres "${psql[@]}" -v ON_ERROR_STOP=1 >/dev/null \
+    -v "options=host=${1%:*} port=${1##*:} connect_timeout=4 target_session_attrs=any dbname=replication replication=true hostaddr=" <<'SQL'
+SELECT CASE WHEN c !~ '^postgres(ql)?://' THEN c || ' ' || :'options'
+            ELSE rtrim(c, '?&') || CASE WHEN regexp_replace(c, '//[^/@]*@', '') ~ '\?.' THEN '&' ELSE '?' END
+                 || replace(:'options', ' ', '&') END AS target
+  FROM current_setting('primary_conninfo') c \gset
+\connect -reuse-previous=off :"target"
+IDENTIFY_SYSTEM;
+SQL
+}
+
+check() {
+  local peer
+  printf 'version\t%s\n' "$(cat "$self" "$rejoin" | sha256sum | cut -d ' ' -f 1)"
+  for peer; do
+    run_check replication_login "$peer" login "$peer" "$REPLICATION dbname=replication replication=true" IDENTIFY_SYSTEM &
+    run_check rewind_login "$peer" check_rewind "$peer" &
+  done
+  trap wait EXIT
+  # A host that waits for its first copy has no data yet, and BIN is set for it.
+  rebuild=yes
+  primary_version() { :; }
+  run_check script '' find_server
+  find_server >/dev/null 2>&1
+  for peer; do run_check streaming_login "$peer" check_streaming "$peer" & done
+  run_check sudo '' check_sudo
+  run_check space '' check_space
+}
+
+restart() {
+  find_server
+  DATA=$(readlink -f "$DATA")
+  lock_data
+  trap '' HUP # a closed connection must not leave the server stopped
+  local output status=0
+  output=$({ stop_server && start_standby; } 2>&1) || status=$?
+  echo "$output"
+  return "$status"
+}
+
+if [ $# = 0 ]; then
+  [[ ${SSH_ORIGINAL_COMMAND-} =~ ^[[:alnum:]\ _./:@%+=,-]+$ ]] || usage
+  read -ra words <<<"$SSH_ORIGINAL_COMMAND"
+  set -- "${words[@]}"
+fi
+[[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|restart|rejoin)$ ]] || usage
+port=$1 action=$2
+shift 2
+export FAILOVER_REJOIN_CONF=/etc/failover-host/$port.conf
+for file in "$rejoin" "$FAILOVER_REJOIN_CONF"; do [ -r "$file" ] || refuse "$file is missing" 127; done
+# shellcheck source=modules/failover/src/main/bash/rejoin.sh
+. "$rejoin"
+PATH=${BIN:+$BIN:}$PATH
+case $action in
+  check) check "$@" ;;
+  restart) if [ $# = 0 ]; then restart; else usage; fi ;;
+  rejoin)
+    # Otherwise a stolen key could replace the data with that of any server.
+    is_peer "${2-}:${3-}" || refuse "${2-}:${3-} is not among the PEERS in $settings. Run failover setup again."
+    exec bash "$rejoin" "$@"
+    ;;
+esac

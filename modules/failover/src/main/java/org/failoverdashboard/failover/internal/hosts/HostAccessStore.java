@@ -1,0 +1,205 @@
+package org.failoverdashboard.failover.internal.hosts;
+
+import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.HostAccess;
+import org.failoverdashboard.failover.api.HostAccessService;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the SSH key and the host access of nodes. Commands use a cached copy, so they never wait
+ * for the control database.
+ */
+public final class HostAccessStore implements HostAccessService {
+  private static final UUID KEY_ID = new UUID(0, 1);
+  private static final String VERSION =
+      "select concat_ws(' ', count(*), sum(extract(epoch from updated_at)), (select sha256(sealed_key) from ssh_key)) from host_access";
+  private static final String SAVE =
+      """
+      insert into host_access (node_id, ssh_user, ssh_port, host_keys) values (?, ?, ?, ?)
+      on conflict (node_id) do update
+        set ssh_user = excluded.ssh_user, ssh_port = excluded.ssh_port,
+            host_keys = excluded.host_keys, updated_at = excluded.updated_at
+      """;
+
+  private final DataSource database;
+  private final SecretCipher cipher;
+  private final EventStore events;
+  private final EventEmitter emitter;
+  private final Time time;
+  private String version = "";
+  private volatile Map<NodeId, HostAccess> nodes = Map.of();
+  private volatile byte @Nullable [] sealedKey;
+
+  public HostAccessStore(
+      DataSource database,
+      SecretCipher cipher,
+      EventStore events,
+      EventEmitter emitter,
+      Time time) {
+    this.database = database;
+    this.cipher = cipher;
+    this.events = events;
+    this.emitter = emitter;
+    this.time = time;
+  }
+
+  /** Reads the changes of all instances. */
+  public synchronized void refresh() throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      String current = Sql.one(connection, VERSION, row -> row.getString(1));
+      if (current.equals(version)) {
+        return;
+      }
+      Map<NodeId, HostAccess> stored = new HashMap<>();
+      Sql.each(
+          connection,
+          "select node_id, ssh_user, ssh_port, host_keys from host_access",
+          row ->
+              stored.put(
+                  new NodeId(row.getObject(1, UUID.class)),
+                  new HostAccess(
+                      row.getString(2), row.getInt(3), row.getString(4).lines().toList())));
+      sealedKey = Sql.first(connection, "select sealed_key from ssh_key", row -> row.getBytes(1));
+      nodes = Map.copyOf(stored);
+      version = current;
+    }
+  }
+
+  @Override
+  public Optional<HostAccess> find(Node node) {
+    return Optional.ofNullable(nodes.get(node.id()));
+  }
+
+  @Override
+  public void update(Cluster cluster, Node node, @Nullable HostAccess access, Actor by) {
+    DomainEvent event =
+        emitter.event(
+            cluster.name(),
+            "node.host_access_changed",
+            by,
+            "host access to "
+                + node.name()
+                + (access == null
+                    ? " was removed"
+                    : " was set to user " + access.user() + " on port " + access.port()),
+            Map.of("node", node.name()));
+    try {
+      refresh();
+      if (Objects.equals(nodes.get(node.id()), access)) {
+        return;
+      }
+      ControlSql.transaction(
+          database,
+          connection -> {
+            int rows =
+                access == null
+                    ? Sql.update(
+                        connection, "delete from host_access where node_id = ?", node.id().value())
+                    : Sql.update(
+                        connection,
+                        SAVE,
+                        node.id().value(),
+                        access.user(),
+                        access.port(),
+                        String.join("\n", access.hostKeys()));
+            events.append(connection, List.of(event));
+            return rows;
+          });
+      emitter.publish(event);
+      refresh();
+    } catch (SQLException failure) {
+      throw ControlSql.unavailable(failure);
+    }
+  }
+
+  String privateKey() {
+    byte[] sealed = sealedKey;
+    if (sealed == null) {
+      throw new MissingSecretException("no SSH key is stored");
+    }
+    return cipher.decrypt(KEY_ID, sealed);
+  }
+
+  @Override
+  public String publicKey() throws InterruptedException {
+    if (storedPublicKeys().isEmpty()) {
+      createKey();
+    }
+    return storedPublicKeys().getFirst();
+  }
+
+  private List<String> storedPublicKeys() {
+    return unchecked(
+        () -> Sql.list(database, "select public_key from ssh_key", row -> row.getString(1)));
+  }
+
+  private void createKey() throws InterruptedException {
+    try (PrivateDirectory directory = PrivateDirectory.create()) {
+      Path file = directory.path().resolve("key");
+      CommandRunner.Result result =
+          CommandRunner.run(
+              List.of(
+                  "ssh-keygen",
+                  "-q",
+                  "-t",
+                  "ed25519",
+                  "-N",
+                  "",
+                  "-C",
+                  "failover-dashboard",
+                  "-f",
+                  file.toString()),
+              Duration.ofSeconds(20),
+              () -> true,
+              time);
+      if (!result.succeeded()) {
+        throw new InventoryConflictException(
+            "",
+            "Cannot create the SSH key: ssh-keygen "
+                + result.summary()
+                + ". Install the OpenSSH client on every Failover Dashboard host.");
+      }
+      String publicKey = Files.readString(file.resolveSibling("key.pub")).strip();
+      byte[] sealed = cipher.encrypt(KEY_ID, Files.readString(file));
+      unchecked(() ->
+          Sql.update(
+              database,
+              "insert into ssh_key values (?, ?, ?) on conflict do nothing",
+              KEY_ID,
+              publicKey,
+              sealed));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(
+          "Cannot create the SSH key in the temporary directory", failure);
+    }
+  }
+}

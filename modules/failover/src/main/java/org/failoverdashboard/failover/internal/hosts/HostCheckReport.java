@@ -1,0 +1,120 @@
+package org.failoverdashboard.failover.internal.hosts;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.common.text.Resources;
+import org.failoverdashboard.core.readiness.HostCheck;
+import org.failoverdashboard.core.readiness.HostCheck.Status;
+import org.failoverdashboard.core.readiness.HostCheck.Subject;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * Interprets the output of the host script's check. A test without a result line is unverified.
+ *
+ * @param peers the other nodes
+ * @param available the nodes whose servers were expected to accept logins
+ */
+record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
+  /** The checksum of the scripts of this version. */
+  static final String VERSION =
+      HexFormat.of()
+          .formatHex(
+              Sha256.of(
+                  Resources.text(HostCheckReport.class, "failover-host.sh")
+                      + Resources.text(HostCheckReport.class, "rejoin.sh")));
+
+  private static final int SSH_ERROR = 255;
+  private static final List<Subject> LOGINS =
+      List.of(Subject.REPLICATION_LOGIN, Subject.STREAMING_LOGIN, Subject.REWIND_LOGIN);
+
+  List<String> action() {
+    return Stream.concat(
+            Stream.of("check"),
+            peers.stream()
+                .filter(available::contains)
+                .map(peer -> peer.replicationAddress().toString()))
+        .toList();
+  }
+
+  List<HostCheck> read(CommandRunner.Result result, String output) {
+    Optional<String> version = valueAfter("version\t", output);
+    if (version.isEmpty()) {
+      return notStarted(result);
+    }
+    List<HostCheck> checks = new ArrayList<>();
+    checks.add(
+        new HostCheck(
+            node.name(),
+            Subject.SCRIPT_VERSION,
+            "",
+            version.get().equals(VERSION) ? Status.PASSED : Status.FAILED,
+            ""));
+    for (Subject subject : List.of(Subject.SCRIPT, Subject.SUDO, Subject.SPACE)) {
+      checks.add(find(subject, "", "", output));
+    }
+    for (Node peer : peers) {
+      for (Subject login : LOGINS) {
+        checks.add(
+            available.contains(peer)
+                ? find(login, peer.name(), peer.replicationAddress().toString(), output)
+                : new HostCheck(
+                    node.name(),
+                    login,
+                    peer.name(),
+                    Status.UNVERIFIED,
+                    "that node is unavailable"));
+      }
+    }
+    return checks;
+  }
+
+  private List<HostCheck> notStarted(CommandRunner.Result result) {
+    boolean loggedIn = result.exitCode() != null && result.exitCode() != SSH_ERROR;
+    String error =
+        result.output().lines().reduce((_, last) -> last).orElse("ssh " + result.outcome());
+    return List.of(
+        new HostCheck(
+            node.name(),
+            loggedIn ? Subject.SCRIPT : Subject.ACCESS,
+            "",
+            Status.FAILED,
+            clause(error)),
+        HostCheck.notRun(node.name(), "the host script did not run"));
+  }
+
+  private HostCheck find(Subject subject, String peer, String address, String output) {
+    String[] fields =
+        valueAfter(
+                "check\t" + subject.name().toLowerCase(Locale.ROOT) + "\t" + address + "\t", output)
+            .filter(it -> it.contains("\t"))
+            .orElse("\tthe host script gave no result")
+            .split("\t", 2);
+    Status status =
+        switch (fields[0]) {
+          case "passed" -> Status.PASSED;
+          case "failed" -> Status.FAILED;
+          default -> Status.UNVERIFIED;
+        };
+    String detail = fields[1].isBlank() ? "no response" : clause(fields[1]);
+    return new HostCheck(node.name(), subject, peer, status, status == Status.PASSED ? "" : detail);
+  }
+
+  private static Optional<String> valueAfter(String prefix, String output) {
+    return output
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()))
+        .findFirst();
+  }
+
+  private static String clause(String error) {
+    return error.replaceAll("[\\s\\p{Cntrl}]+", " ").strip().replaceFirst("\\.$", "");
+  }
+}

@@ -1,0 +1,218 @@
+package org.failoverdashboard.failover.internal.hosts;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.readiness.HostCheck;
+import org.failoverdashboard.core.readiness.HostCheck.Status;
+import org.failoverdashboard.core.readiness.HostCheck.Subject;
+import org.failoverdashboard.core.readiness.HostFacts;
+import org.failoverdashboard.failover.api.HostAccess;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the hosts in the background and on request. Every instance does so, because any may lead.
+ *
+ * <p>Invariant: a result counts only while the servers that it was obtained on keep running in the
+ * same roles.
+ */
+public final class HostMonitor {
+  private static final Duration INTERVAL = Duration.ofMinutes(2);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(40);
+  private static final Duration MAX_AGE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+  private static final int CONCURRENCY = 4;
+  private static final int MAX_OUTPUT_BYTES = 200_000;
+
+  /**
+   * The conditions under which a result holds.
+   *
+   * @param started the start time of each server that runs in its proper role
+   */
+  private record Topology(
+      List<Node> nodes,
+      @Nullable NodeId primary,
+      Map<Node, HostAccess> access,
+      Map<Node, Instant> started) {}
+
+  private record Outcome(Topology topology, long startNanos, List<HostCheck> checks) {}
+
+  private final HostScript script;
+  private final ThreadFactory threads;
+  private final Time time;
+  private final Map<ClusterId, Outcome> outcomes = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Lock> locks = new ConcurrentHashMap<>();
+  private final Set<ClusterId> running = ConcurrentHashMap.newKeySet();
+
+  public HostMonitor(HostScript script, ThreadFactory threads, Time time) {
+    this.script = script;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  /** Returns the latest results without waiting. */
+  public HostFacts facts(ClusterObservations cluster) {
+    if (cluster.nodes().size() < 2) {
+      return HostFacts.NONE;
+    }
+    Topology topology = topology(cluster);
+    Optional<Outcome> outcome = current(cluster).filter(it -> !isOlder(it, MAX_AGE));
+    List<HostCheck> checks = new ArrayList<>();
+    for (Node node : topology.nodes()) {
+      if (!topology.access().containsKey(node)) {
+        checks.add(HostCheck.notRun(node.name(), "no host access is set up"));
+      } else if (outcome.isEmpty()) {
+        checks.add(HostCheck.notRun(node.name(), "the check is pending"));
+      } else {
+        // A host that is down has its own finding and alert.
+        outcome.get().checks().stream()
+            .filter(check -> check.node().equals(node.name()))
+            .filter(check -> topology.started().containsKey(node) || !check.failed(Subject.ACCESS))
+            .forEach(checks::add);
+      }
+    }
+    return new HostFacts(topology.access().size() == topology.nodes().size(), checks);
+  }
+
+  /** Starts the most overdue checks without waiting. */
+  public void startDue(List<ClusterObservations> clusters) {
+    Set<ClusterId> ids = clusters.stream().map(it -> it.cluster().id()).collect(Collectors.toSet());
+    outcomes.keySet().retainAll(ids);
+    locks.keySet().retainAll(ids);
+    Map<ClusterId, Outcome> last = Map.copyOf(outcomes);
+    clusters.stream()
+        .filter(this::isDue)
+        .sorted(
+            Comparator.comparingLong(it ->
+                Optional.ofNullable(last.get(it.cluster().id()))
+                    .map(Outcome::startNanos)
+                    .orElse(Long.MIN_VALUE)))
+        .limit(Math.max(0, CONCURRENCY - running.size()))
+        .forEach(this::start);
+  }
+
+  /** Checks the hosts now. Callers that wait for the same earlier check share the next one. */
+  public List<HostCheck> check(ClusterObservations cluster) throws InterruptedException {
+    Topology topology = topology(cluster);
+    if (topology.access().isEmpty()) {
+      return List.of();
+    }
+    long requested = time.nanoTime();
+    Lock lock = locks.computeIfAbsent(cluster.cluster().id(), _ -> new ReentrantLock());
+    lock.lockInterruptibly();
+    try {
+      Optional<Outcome> shared = current(cluster).filter(it -> it.startNanos() - requested > 0);
+      if (shared.isPresent()) {
+        return shared.get().checks();
+      }
+      long start = time.nanoTime();
+      List<HostCheck> checks =
+          new VirtualThreadExecutor(threads)
+                  .begin(topology.access().keySet(), node -> checkHost(node, topology))
+                  .await()
+                  .values()
+                  .stream()
+                  .flatMap(List::stream)
+                  .toList();
+      outcomes.put(cluster.cluster().id(), new Outcome(topology, start, checks));
+      return checks;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private List<HostCheck> checkHost(Node node, Topology topology) throws InterruptedException {
+    HostCheckReport report =
+        new HostCheckReport(
+            node,
+            topology.nodes().stream().filter(peer -> !peer.equals(node)).toList(),
+            topology.started().keySet());
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    CommandRunner.Result result =
+        script.run(
+            node,
+            report.action(),
+            TIMEOUT,
+            () -> output.size() < MAX_OUTPUT_BYTES,
+            output::writeBytes);
+    return report.read(result, output.toString(StandardCharsets.UTF_8));
+  }
+
+  /** No check starts during an outage, when it could take a WAL sender that a standby needs. */
+  private boolean isDue(ClusterObservations cluster) {
+    return cluster.cluster().nodes().stream().anyMatch(node -> script.access(node).isPresent())
+        && !running.contains(cluster.cluster().id())
+        && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()
+        && current(cluster)
+            .map(it ->
+                isOlder(
+                    it,
+                    it.checks().stream().allMatch(check -> check.status() == Status.PASSED)
+                        ? INTERVAL
+                        : RETRY_INTERVAL))
+            .orElse(true);
+  }
+
+  private void start(ClusterObservations cluster) {
+    running.add(cluster.cluster().id());
+    Thread thread =
+        threads.newThread(() -> {
+          try {
+            check(cluster);
+          } catch (InterruptedException shutdown) {
+            Thread.currentThread().interrupt();
+          } finally {
+            running.remove(cluster.cluster().id());
+          }
+        });
+    thread.setName("host-check-" + cluster.cluster().name());
+    thread.start();
+  }
+
+  private Optional<Outcome> current(ClusterObservations cluster) {
+    return Optional.ofNullable(outcomes.get(cluster.cluster().id()))
+        .filter(it -> it.topology().equals(topology(cluster)));
+  }
+
+  private boolean isOlder(Outcome outcome, Duration age) {
+    return time.nanoTime() - outcome.startNanos() >= age.toNanos();
+  }
+
+  private Topology topology(ClusterObservations cluster) {
+    NodeId primary = cluster.cluster().primary();
+    Map<Node, HostAccess> access = new LinkedHashMap<>();
+    Map<Node, Instant> started = new HashMap<>();
+    for (NodeObservations observed : cluster.nodes()) {
+      Node node = observed.node();
+      script.access(node).ifPresent(it -> access.put(node, it));
+      observed
+          .current()
+          .filter(state -> node.id().equals(primary) || (state.inRecovery() && state.hasUpstream()))
+          .ifPresent(state -> started.put(node, state.startedAt()));
+    }
+    return new Topology(
+        cluster.nodes().stream().map(NodeObservations::node).toList(), primary, access, started);
+  }
+}

@@ -1,0 +1,82 @@
+package org.failoverdashboard.failover.internal.hosts;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.HostAccess;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Reaches the host script with OpenSSH, using only the stored key and the recorded host keys. */
+public record SshHostScript(HostAccessStore store, Time time) implements HostScript {
+  private static final String ALIAS = "database-host";
+  private static final List<String> OPTIONS =
+      List.of(
+          "BatchMode=yes",
+          "IdentitiesOnly=yes",
+          "IdentityAgent=none",
+          "StrictHostKeyChecking=yes",
+          "GlobalKnownHostsFile=/dev/null",
+          "HostKeyAlias=" + ALIAS,
+          "CheckHostIP=no",
+          "UpdateHostKeys=no",
+          "ConnectTimeout=5",
+          "ServerAliveInterval=10",
+          "ServerAliveCountMax=6",
+          "LogLevel=ERROR");
+
+  @Override
+  public Optional<HostAccess> access(Node node) {
+    return store.find(node);
+  }
+
+  @Override
+  public CommandRunner.Result run(
+      Node node,
+      List<String> action,
+      Duration timeout,
+      BooleanSupplier proceed,
+      Consumer<byte[]> output)
+      throws InterruptedException {
+    HostAccess access = access(node).orElse(null);
+    if (access == null) {
+      return notRun("the node has no host access");
+    }
+    try (PrivateDirectory directory = PrivateDirectory.create()) {
+      Path key = directory.write(store.privateKey());
+      Path knownHosts =
+          directory.write(
+              access.hostKeys().stream()
+                  .map(hostKey -> ALIAS + " " + hostKey + "\n")
+                  .collect(Collectors.joining()));
+      // A configuration file could add an unrestricted key, or reuse an open connection.
+      List<String> command =
+          new ArrayList<>(List.of("ssh", "-T", "-F", "/dev/null", "-i", key.toString()));
+      OPTIONS.forEach(option -> command.add("-o" + option));
+      command.addAll(
+          List.of(
+              "-oUserKnownHostsFile=\"" + knownHosts + "\"",
+              "-l" + access.user(),
+              "-p" + access.port(),
+              "--",
+              node.address().host(),
+              Integer.toString(node.address().port())));
+      command.addAll(action);
+      return CommandRunner.stream(command, timeout, proceed, output, time);
+    } catch (IOException | MissingSecretException failure) {
+      return notRun(String.valueOf(failure.getMessage()));
+    }
+  }
+
+  private static CommandRunner.Result notRun(String reason) {
+    return new CommandRunner.Result(null, "could not be run: " + reason, Duration.ZERO, "");
+  }
+}

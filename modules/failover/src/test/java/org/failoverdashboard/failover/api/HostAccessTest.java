@@ -1,0 +1,30 @@
+package org.failoverdashboard.failover.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HostAccessTest {
+  private static final String KEY = "ssh-ed25519 " + "A".repeat(68);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "-oProxyCommand=id", "a b", "a\n", "$(id)"})
+  void rejectsUsersThatCouldBecomeOptions(String user) {
+    assertThatThrownBy(() -> HostAccess.of(user, 22, List.of(KEY)))
+        .isInstanceOf(InvalidInputException.class);
+  }
+
+  @Test
+  void acceptsExactlyOneKeyInEachEntry() {
+    assertThat(HostAccess.of("postgres", 22, List.of(KEY)).hostKeys()).containsExactly(KEY);
+    assertThatThrownBy(() -> HostAccess.of("postgres", 22, List.of(KEY + "\n* " + KEY)))
+        .isInstanceOf(InvalidInputException.class);
+    assertThatThrownBy(() -> HostAccess.of("postgres", 22, List.of()))
+        .isInstanceOf(InvalidInputException.class);
+  }
+}

@@ -1,0 +1,70 @@
+package org.failoverdashboard.failover.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.junit.jupiter.api.Test;
+
+class LoadBalancerPollsTest {
+  private final ManualTime time = new ManualTime();
+  private final LoadBalancerPolls polls = new LoadBalancerPolls(time);
+  private final Cluster cluster =
+      new Cluster(
+          new ClusterId(new UUID(0, 1)),
+          "orders",
+          Policy.DEFAULT,
+          List.of(node("a"), node("b"), node("c"), node("d").with(Promotion.NEVER)),
+          1,
+          node("a").id(),
+          false,
+          0);
+
+  private static Node node(String name) {
+    return NodeFixtures.node(NodeFixtures.id(name), name, "region", new HostPort(name, 5432));
+  }
+
+  /** Each target is a client's letter and a node's letter. */
+  private List<String> missingAfter(int seconds, String... targets) {
+    for (int second = 0; second < seconds; second++) {
+      time.pass(Duration.ofSeconds(1));
+      for (String target : targets) {
+        polls.record(cluster.id(), node(target.substring(1)).id(), target.substring(0, 1));
+      }
+    }
+    return polls.problems(cluster).stream().map(it -> it.detail() + it.subject()).toList();
+  }
+
+  @Test
+  void reportsEachLoadBalancerSeparately() {
+    assertThat(missingAfter(5, "Xa", "Xb", "Ya", "Yb", "Yc")).containsExactly("Xc");
+  }
+
+  @Test
+  void reportsARemovedNodeUntilItIsPolledAgain() {
+    assertThat(missingAfter(5, "Xa", "Xb", "Xc")).isEmpty();
+    assertThat(missingAfter(6, "Xa", "Xb")).containsExactly("Xc");
+    assertThat(missingAfter(1, "Xa", "Xb", "Xc")).isEmpty();
+  }
+
+  @Test
+  void ignoresManualRequestsAndStoppedLoadBalancers() {
+    assertThat(missingAfter(2, "Xa")).isEmpty();
+    assertThat(missingAfter(5, "Xa")).containsExactly("Xb", "Xc");
+    assertThat(missingAfter(5)).isEmpty();
+  }
+
+  @Test
+  void combinesClientsThatPollOneNodeEach() {
+    assertThat(missingAfter(5, "Xa", "Yb", "Zc")).isEmpty();
+  }
+}

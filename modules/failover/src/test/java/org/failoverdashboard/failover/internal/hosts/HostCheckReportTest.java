@@ -1,0 +1,66 @@
+package org.failoverdashboard.failover.internal.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.core.readiness.HostCheck;
+import org.failoverdashboard.core.readiness.HostCheck.Status;
+import org.failoverdashboard.core.readiness.HostCheck.Subject;
+import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.junit.jupiter.api.Test;
+
+class HostCheckReportTest {
+  private final HostCheckReport report =
+      new HostCheckReport(node("a"), List.of(node("b"), node("c")), Set.of(node("b")));
+
+  private static Node node(String name) {
+    return NodeFixtures.node(NodeFixtures.id(name), name, "region", new HostPort(name, 5432));
+  }
+
+  private List<HostCheck> read(int exitCode, String output) {
+    return report.read(new CommandRunner.Result(exitCode, "exited", Duration.ZERO, output), output);
+  }
+
+  @Test
+  void triesOnlyAvailablePeers() {
+    assertThat(report.action()).containsExactly("check", "b:5432");
+  }
+
+  @Test
+  void passesOnlyWhatTheScriptReportsAsPassed() {
+    List<HostCheck> checks =
+        read(
+            0,
+            "Welcome\nversion\t"
+                + HostCheckReport.VERSION
+                + "\ncheck\tsudo\t\tpassed\t\ncheck\tspace\t\tpass");
+
+    assertThat(checks)
+        .filteredOn(it -> it.status() != Status.UNVERIFIED)
+        .extracting(HostCheck::subject)
+        .containsExactly(Subject.SCRIPT_VERSION, Subject.SUDO);
+  }
+
+  @Test
+  void distinguishesSshErrorsFromScriptErrors() {
+    assertThat(read(255, "Permission denied.").getFirst())
+        .isEqualTo(new HostCheck("a", Subject.ACCESS, "", Status.FAILED, "Permission denied"));
+    assertThat(read(0, "").getFirst().failed(Subject.SCRIPT)).isTrue();
+  }
+
+  @Test
+  void outdatedScriptAndBrokenStreamingDoNotBlockARebuild() {
+    List<HostCheck> checks =
+        read(0, "version\told\ncheck\tstreaming_login\tb:5432\tfailed\tno password");
+
+    assertThat(checks)
+        .anyMatch(it -> it.failed(Subject.SCRIPT_VERSION))
+        .anyMatch(it -> it.blocksJob(null))
+        .noneMatch(it -> it.blocksJob("b"));
+  }
+}

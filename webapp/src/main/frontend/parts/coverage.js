@@ -1,0 +1,40 @@
+// What each kind of failure would mean for a cluster, and when that was last proved.
+
+import { h } from "../lib/dom.js";
+import { since } from "../lib/format.js";
+import { badge } from "../lib/icons.js";
+import { table } from "./what-if.js";
+
+const AUTOMATIC = { word: "Automatic", icon: "healthy", tone: "good" };
+const MANUAL = { word: "Manual", icon: "warning", tone: "warning" };
+const UNVERIFIED = { word: "Not verified", icon: "unknown", tone: "unknown" };
+
+function look({ automatic, verified }) {
+  if (!verified) return UNVERIFIED;
+  return automatic ? AUTOMATIC : MANUAL;
+}
+
+const when = (at) => (at ? since(at, Date.now()) : "not recently");
+const cell = (label, ...content) => h("td", { "data-label": label, "data-wide": true, class: "wraps" }, ...content);
+
+const row = (item) =>
+  h(
+    "tr",
+    { "data-key": item.scope, "data-scope": item.scope },
+    h("th", { scope: "row" }, item.failure),
+    cell("Recovery", h("span", null, badge(look(item)), ` ${item.recovery}`)),
+    cell("Can be lost", item.data_loss),
+    cell("Outage", item.outage),
+    cell("Last proved", when(item.last_proved_at)),
+  );
+
+/** A cluster that is not ready has one cause for all rows, and the verdict already gives it. */
+export const coverage = ({ verdict, coverage: rows = [], last_drill_at: drill }) =>
+  rows.length > 0 &&
+  verdict.state === "READY" &&
+  h(
+    "div",
+    { "data-key": "coverage", class: "coverage" },
+    table("What each kind of failure would mean", ["Failure", "Recovery", "Can be lost", "Outage", "Last proved"], rows.map(row)),
+    h("p", { class: "quiet", "data-key": "drill" }, "Last drill or switchover: ", when(drill)),
+  );
