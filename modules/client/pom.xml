@@ -35,6 +35,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The setup command installs these scripts. It never takes code from the server. -->
+      <resource>
+        <directory>../failover/src/main/bash</directory>
+        <targetPath>org/failoverdashboard/client/setup</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <!-- The version option reads the manifest. -->
       <plugin>

@@ -152,10 +152,15 @@ install_test_programs() {
   need "The test of metrics" prometheus promtool
   need "The documentation test" curl
   need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
+  need "The test of host access" openssh-client ssh-keygen
   need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
   [ "$1" != default ] || return 0
   need "The test of load balancing" haproxy /usr/sbin/haproxy
   need "The test of logical slots" postgresql-client pg_recvlogical
+  need "The setup test" openssh-server /usr/sbin/sshd
+  need "The setup test" sudo
+  need "The setup test" iproute2 ip
+  need "The setup test" procps pgrep
   need "The test of DNS updates" knot /usr/sbin/knotd
   need "The test of repmgr on PostgreSQL 15" postgresql-15-repmgr /usr/lib/postgresql/15/bin/repmgr
   [ "$1" = long ] || return 0
@@ -165,7 +170,6 @@ install_test_programs() {
   need "The webhook test" uvicorn
   /usr/bin/python3 -c 'import httptools' 2>/dev/null || need "The webhook test" python3-httptools
   need "The LDAP test" slapd /usr/sbin/slapd
-  need "The quick start test" iproute2 ip
   need "The test of compose.yaml" redis-server
   need "The test of the Debian package" debootstrap /usr/sbin/debootstrap
   # The long tests also cover the release artifacts.

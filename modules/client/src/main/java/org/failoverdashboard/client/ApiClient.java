@@ -3,6 +3,7 @@ package org.failoverdashboard.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -37,7 +38,7 @@ public final class ApiClient {
   private final @Nullable SSLSocketFactory tls;
   private final Supplier<UUID> requestIds;
 
-  private record Reply(int status, String body) {}
+  private record Reply(int status, String body, @Nullable String etag) {}
 
   @FunctionalInterface
   private interface RequestWriter {
@@ -72,14 +73,28 @@ public final class ApiClient {
   }
 
   public String get(String path, String mediaType) {
-    return accepted(
-        send(
-            API + path,
-            READ_TIMEOUT_MS,
-            connection -> {
-              connection.setRequestProperty("Authorization", authorization.get());
-              connection.setRequestProperty("Accept", mediaType);
-            }));
+    return accepted(read(path, mediaType));
+  }
+
+  private Reply read(String path, String mediaType) {
+    return send(
+        API + path,
+        READ_TIMEOUT_MS,
+        connection -> {
+          connection.setRequestProperty("Authorization", authorization.get());
+          connection.setRequestProperty("Accept", mediaType);
+        });
+  }
+
+  public JsonNode put(String path, JsonNode body) {
+    return write("PUT", path, JSON, body.toString().getBytes(UTF_8), null);
+  }
+
+  /** Changes some fields of a resource. Fails if another user changes it meanwhile. */
+  public JsonNode update(String path, ObjectNode fields) {
+    Reply current = read(path, JSON);
+    JsonNode changed = ((ObjectNode) json(accepted(current))).setAll(fields);
+    return write("PUT", path, JSON, changed.toString().getBytes(UTF_8), current.etag());
   }
 
   public JsonNode post(String path, JsonNode body) {
@@ -87,6 +102,11 @@ public final class ApiClient {
   }
 
   public JsonNode post(String path, String mediaType, byte[] body) {
+    return write("POST", path, mediaType, body, null);
+  }
+
+  private JsonNode write(
+      String method, String path, String mediaType, byte[] body, @Nullable String etag) {
     return json(
         accepted(
             send(
@@ -98,6 +118,10 @@ public final class ApiClient {
                   // HttpURLConnection repeats a request if the connection closes before the
                   // response.
                   connection.setRequestProperty("Idempotency-Key", requestIds.get().toString());
+                  if (etag != null) {
+                    connection.setRequestProperty("If-Match", etag);
+                  }
+                  connection.setRequestMethod(method);
                   connection.setDoOutput(true);
                   try (OutputStream out = connection.getOutputStream()) {
                     out.write(body);
@@ -125,7 +149,10 @@ public final class ApiClient {
       int status = connection.getResponseCode();
       try (InputStream body =
           status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-        return new Reply(status, body == null ? "" : new String(body.readAllBytes(), UTF_8));
+        return new Reply(
+            status,
+            body == null ? "" : new String(body.readAllBytes(), UTF_8),
+            connection.getHeaderField("ETag"));
       }
     } catch (SSLException e) {
       throw new ApiException(

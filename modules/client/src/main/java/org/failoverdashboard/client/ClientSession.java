@@ -2,6 +2,7 @@ package org.failoverdashboard.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.time.Time;
 
 /**
@@ -32,5 +33,17 @@ public record ClientSession(ApiClient api, Terminal terminal, Time time, boolean
       Thread.currentThread().interrupt();
       throw new ClientException(ExitStatus.FAILED, "Interrupted while waiting.", e);
     }
+  }
+
+  /** Polls every second, and returns whether the condition held before the timeout. */
+  public boolean await(Duration timeout, BooleanSupplier condition) {
+    long start = time.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (time.nanoTime() - start > timeout.toNanos()) {
+        return false;
+      }
+      sleep(Duration.ofSeconds(1));
+    }
+    return true;
   }
 }

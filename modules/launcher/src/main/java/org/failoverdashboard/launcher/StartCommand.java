@@ -90,7 +90,7 @@ public final class StartCommand implements LauncherCommand {
           for Prometheus: %s/metrics, user metrics, password %s
 
         Data and generated secrets are in %s: back it up.
-        Add a cluster in another terminal: ./failover add HOST%s. Ctrl-C stops Failover Dashboard.
+        Add a cluster in another terminal: ./failover setup HOST%s. Ctrl-C stops Failover Dashboard.
         """
             .formatted(
                 ready ? "is ready" : "runs",

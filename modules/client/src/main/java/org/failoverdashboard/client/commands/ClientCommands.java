@@ -6,6 +6,7 @@ import java.util.List;
 public final class ClientCommands {
   public static final List<Class<?>> ALL =
       List.of(
+          SetupCommand.class,
           ListCommand.class,
           ShowCommand.class,
           ReadinessCommand.class,

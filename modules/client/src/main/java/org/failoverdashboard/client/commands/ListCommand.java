@@ -38,9 +38,7 @@ final class ListCommand extends ViewCommand {
   JsonNode fetch(ApiClient api) {
     JsonNode status = api.get("/status");
     Map<String, JsonNode> verdicts = new HashMap<>();
-    api.get("/readiness")
-        .path("items")
-        .forEach(item -> verdicts.put(text(item, "cluster"), item.get("verdict")));
+    api.get("/readiness").path("items").forEach(item -> verdicts.put(text(item, "cluster"), item));
     for (String name : names) {
       if (!verdicts.containsKey(name)) {
         throw new ClientException(ExitStatus.FAILED, "There is no cluster called " + name + ".");
@@ -51,7 +49,9 @@ final class ListCommand extends ViewCommand {
     for (JsonNode cluster : status.path("clusters")) {
       if (isSelected(cluster)) {
         clusters.add(
-            ((ObjectNode) cluster).<ObjectNode>set("verdict", verdicts.get(text(cluster, "name"))));
+            ReadinessCommand.withVerdict(
+                (ObjectNode) cluster,
+                verdicts.getOrDefault(text(cluster, "name"), JsonTrees.object())));
       }
     }
     return view.set("degraded", status.get("degraded"));
@@ -94,7 +94,9 @@ final class ListCommand extends ViewCommand {
           region,
           streaming + "/" + standbys.size(),
           lag,
-          cluster.path("paused").asBoolean() ? "paused" : label(cluster, "verdict/state"));
+          cluster.path("paused").asBoolean()
+              ? "paused"
+              : label(cluster, "verdict/state") + ReadinessCommand.qualifier(cluster));
     }
     StringBuilder output = new StringBuilder(table.orElse("No clusters found."));
     view.path("degraded").forEach(part -> output.append(line("Warning: ", text(part, "reason"))));

@@ -6,6 +6,7 @@ import static org.failoverdashboard.client.commands.Fields.line;
 import static org.failoverdashboard.client.commands.Fields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.client.ApiClient;
@@ -44,15 +45,68 @@ final class ReadinessCommand extends ViewCommand {
 
   @Override
   String render(JsonNode view) {
+    return cluster == null ? summary(clusters(view)) : describeCluster(view);
+  }
+
+  private static String summary(List<JsonNode> clusters) {
     Table table = new Table("CLUSTER", "FAILOVER", "FINDINGS", "REASON");
-    for (JsonNode item : clusters(view)) {
+    for (JsonNode item : clusters) {
       table.add(
           text(item, "cluster"),
-          label(item, "verdict/state"),
+          label(item, "verdict/state") + qualifier(item),
           Integer.toString(item.path("findings").size()),
           text(item, "verdict/reason"));
     }
-    StringBuilder output = new StringBuilder(table.orElse("No clusters found."));
+    return table.orElse("No clusters found.");
+  }
+
+  /** Adds the verdict, and the fields that qualify it, to another view of the cluster. */
+  static ObjectNode withVerdict(ObjectNode view, JsonNode readiness) {
+    List.of("verdict", "needs_somebody", "unverified")
+        .forEach(field -> view.set(field, readiness.get(field)));
+    return view;
+  }
+
+  static String qualifier(JsonNode item) {
+    if (!text(item, "verdict/state").equals("READY")) {
+      return "";
+    }
+    if (item.path("needs_somebody").asBoolean()) {
+      return ", with warnings";
+    }
+    return item.path("unverified").isEmpty() ? "" : ", not fully verified";
+  }
+
+  private static String recovery(JsonNode item) {
+    if (!item.path("verified").asBoolean()) {
+      return "not verified";
+    }
+    return item.path("automatic").asBoolean() ? "automatic" : "manual";
+  }
+
+  private static String coverage(JsonNode view) {
+    if (view.path("coverage").isEmpty()) {
+      return "";
+    }
+    Table table = new Table("FAILURE", "RECOVERY", "CAN BE LOST", "OUTAGE", "LAST PROVED");
+    StringBuilder details = new StringBuilder();
+    for (JsonNode item : view.path("coverage")) {
+      table.add(
+          text(item, "failure"),
+          recovery(item),
+          text(item, "data_loss"),
+          text(item, "outage"),
+          Fields.timestamp(item, "last_proved_at"));
+      details.append(line("  " + text(item, "failure") + ": ", text(item, "recovery") + "."));
+    }
+    return "\n\n"
+        + table
+        + details
+        + line("Last drill or switchover: ", Fields.timestamp(view, "last_drill_at"));
+  }
+
+  static String describeCluster(JsonNode view) {
+    StringBuilder output = new StringBuilder(summary(List.of(view)) + coverage(view));
     for (JsonNode finding : view.path("findings")) {
       output
           .append(
@@ -65,6 +119,13 @@ final class ReadinessCommand extends ViewCommand {
           .append(line("  ", text(finding, "consequence")))
           .append(line("  Fix: ", text(finding, "remedy")))
           .append(line("", text(finding, "statement").indent(4).stripTrailing()));
+    }
+    for (JsonNode check : view.path("unverified")) {
+      output
+          .append("\n\n" + text(check, "check") + " (not verified)")
+          .append(line("  ", text(check, "consequence")))
+          .append(line("  Fix: ", text(check, "remedy")))
+          .append(line("", text(check, "statement").indent(4).stripTrailing()));
     }
     return output.toString();
   }

@@ -39,7 +39,7 @@ final class ShowCommand extends ViewCommand {
             return JsonTrees.object();
           }
         };
-    view.set("verdict", details.apply(path + "/readiness").get("verdict"));
+    ReadinessCommand.withVerdict(view, details.apply(path + "/readiness"));
     addToNodes(view, details.apply(path).path("nodes"), "name", List.of("host", "port"));
     addToNodes(
         view,
@@ -103,7 +103,10 @@ final class ShowCommand extends ViewCommand {
     summary.add(
         "Failover:",
         view.hasNonNull("verdict")
-            ? label(view, "verdict/state") + ": " + text(view, "verdict/reason")
+            ? label(view, "verdict/state")
+                + ReadinessCommand.qualifier(view)
+                + ": "
+                + text(view, "verdict/reason")
             : "");
     return summary + "\n\n" + nodes + line("", notes.toString());
   }

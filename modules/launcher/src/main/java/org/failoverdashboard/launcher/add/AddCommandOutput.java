@@ -85,7 +85,16 @@ final class AddCommandOutput {
           + " a minute.";
     }
     Stream<String> findings =
-        readiness.path("findings").valueStream().map(AddCommandOutput::finding);
+        Stream.concat(
+            readiness.path("findings").valueStream().map(AddCommandOutput::finding),
+            readiness
+                .path("unverified")
+                .valueStream()
+                .map(check ->
+                    "* not verified: "
+                        + check.path("consequence").asText()
+                        + "\n  "
+                        + check.path("remedy").asText()));
     return Stream.concat(
             findings, Stream.of(conclusion(cluster, readiness, explained, serverArgument)))
         .collect(Collectors.joining("\n\n"));

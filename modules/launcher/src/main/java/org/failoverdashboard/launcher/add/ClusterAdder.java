@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.embedded.InstallationSecrets;
@@ -189,8 +190,13 @@ final class ClusterAdder {
             "Discovering the cluster's servers",
             () -> dashboard.send("POST", CLUSTERS + "/discover", asked.toString()));
     if (answer.status() != 200) {
+      // Roles and pg_hba.conf cannot fix a wrong address or another invalid option.
+      boolean loginFailed =
+          answer.body().path("errors").findValuesAsText("field").stream()
+              .anyMatch(Set.of("user", "password")::contains);
       throw new LauncherException(
-          ApiClient.describeProblem(answer.body()) + "\n\n" + setupInstructions());
+          ApiClient.describeProblem(answer.body())
+              + (loginFailed ? "\n\n" + setupInstructions() : ""));
     }
     JsonNode found = answer.body();
     console.print(AddCommandOutput.found(found));

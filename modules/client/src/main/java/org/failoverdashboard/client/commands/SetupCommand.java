@@ -1,0 +1,193 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Map;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ClientCommand;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.OnOff;
+import org.failoverdashboard.client.Terminal;
+import org.failoverdashboard.client.setup.SetupOptions;
+import org.failoverdashboard.client.setup.SetupPlan;
+import org.failoverdashboard.client.setup.SetupPlanner;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.core.api.Readiness;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "setup",
+    description = {
+      "Protect a running cluster, or add a standby, using your SSH access and sudo.",
+      "Shows one plan first. It is safe to repeat, and repairs what is missing. Exits with 3 unless the cluster ends ready and verified."
+    })
+final class SetupCommand extends ClientCommand {
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(20);
+
+  @Mixin SetupOptions options = new SetupOptions();
+
+  @Option(
+      names = "--drill",
+      paramLabel = "on|off",
+      description = "Allow drills, and end with a switchover and a switchback.")
+  @Nullable OnOff drill;
+
+  @Option(
+      names = "--print",
+      paramLabel = "DIR",
+      arity = "0..1",
+      fallbackValue = "failover-setup",
+      description = "Write the script of each host to DIR (failover-setup), and change nothing.")
+  @Nullable Path print;
+
+  @Mixin Confirmation confirmation = new Confirmation();
+
+  @Override
+  protected ExitStatus run(ClientSession session) {
+    Terminal terminal = session.terminal();
+    // With JSON output, only the final result goes to standard output.
+    SetupJobs jobs =
+        new SetupJobs(
+            session.json()
+                ? new ClientSession(
+                    session.api(),
+                    new Terminal(terminal.in(), terminal.err(), terminal.err(), false),
+                    session.time(),
+                    false)
+                : session);
+    SetupPlan plan = plan(session, jobs);
+    if (confirmation.dryRun || print != null) {
+      ObjectNode result = JsonTrees.object().put("cluster", plan.cluster());
+      ArrayNode steps = result.putArray("steps");
+      plan.steps()
+          .forEach(step ->
+              step.details()
+                  .forEach(steps.addObject().put("title", step.title()).putArray("details")::add));
+      plan.warnings().forEach(result.putArray("warnings")::add);
+      session.printResult(result, plan + "\n\nNothing was changed.");
+      if (print != null && !confirmation.dryRun) {
+        writeScripts(session, plan, print);
+      }
+      return ExitStatus.OK;
+    }
+    session.printMessage(plan.toString());
+    if (!plan.steps().isEmpty()) {
+      confirmation.require(
+          session, "Apply this plan? A copy of each edited file is kept next to it.");
+      plan.steps().forEach(step -> apply(session, step));
+    }
+    JsonNode readiness = verify(session, plan.cluster());
+    printHaproxy(session, plan);
+    if (isProtected(readiness) && wantsDrill(terminal, plan)) {
+      jobs.drill(plan.cluster());
+      readiness = verify(session, plan.cluster());
+    }
+    session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
+    return isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
+  }
+
+  private SetupPlan plan(ClientSession session, SetupJobs jobs) {
+    session.printMessage("Inspecting the hosts ...");
+    try {
+      return new SetupPlanner(session, options).plan(jobs);
+    } catch (ClientException e) {
+      throw new ClientException(e.status(), e.getMessage() + "\nNothing was changed.", e);
+    } catch (InvalidInputException e) {
+      throw new ClientException(ExitStatus.USAGE, e.getMessage() + "\nNothing was changed.", e);
+    }
+  }
+
+  private static void apply(ClientSession session, SetupPlan.Step step) {
+    session.printMessage("==> " + step.title());
+    try {
+      step.action().run();
+    } catch (ClientException e) {
+      throw new ClientException(
+          e.status(),
+          e.getMessage()
+              + "\nThe earlier steps stay in effect. Fix the cause, and run the same command again to continue.",
+          e);
+    }
+  }
+
+  /** Repeats the checks for a while, because the last changes take a moment to reach every node. */
+  private static JsonNode verify(ClientSession session, String cluster) {
+    session.printMessage("==> Check the hosts and the cluster");
+    String path = ApiClient.path("clusters", cluster, "readiness");
+    session.await(SETTLE_TIME, () -> isProtected(session.api().get(path + "?now=true")));
+    return session.api().get(path);
+  }
+
+  /** A load balancer cannot know a new standby yet, so that finding is only shown. */
+  private static boolean isProtected(JsonNode readiness) {
+    return readiness.path("ready").asBoolean()
+        && readiness.path("unverified").isEmpty()
+        && readiness.path("findings").findValuesAsText("check").stream()
+            .filter(Readiness.SETUP_FAULTS::contains)
+            .allMatch("load-balancer-incomplete"::equals);
+  }
+
+  private static void printHaproxy(ClientSession session, SetupPlan plan) {
+    session
+        .api()
+        .get(ApiClient.path("clusters", plan.cluster(), "clients"))
+        .path("settings")
+        .valueStream()
+        .filter(it -> text(it, "client").equals("HAProxy"))
+        .forEach(it ->
+            session.printMessage(
+                "\nPut this section in haproxy.cfg, reload HAProxy, and connect your clients to it:\n\n"
+                    + text(it, "text").replace("DASHBOARD_HOST", plan.dashboardAddress())));
+  }
+
+  private boolean wantsDrill(Terminal terminal, SetupPlan plan) {
+    return drill != null
+        ? drill == OnOff.ON
+        : terminal.interactive()
+            && !confirmation.yes
+            && !plan.steps().isEmpty()
+            && terminal
+                .ask(
+                    "A drill switches over and back. Clients that bypass HAProxy cannot write meanwhile.\nAllow drills and run one now? [y/N] ",
+                    "")
+                .matches("(?i)y|yes");
+  }
+
+  private static void writeScripts(ClientSession session, SetupPlan plan, Path directory) {
+    try {
+      Files.createDirectories(directory);
+      for (Map.Entry<String, String> script : plan.scripts().entrySet()) {
+        // A temporary file is readable only by its owner.
+        Path file =
+            Files.writeString(Files.createTempFile(directory, "setup", ""), script.getValue());
+        session.printMessage(
+            "Wrote "
+                + Files.move(
+                    file,
+                    directory.resolve(script.getKey() + ".sh"),
+                    StandardCopyOption.REPLACE_EXISTING));
+      }
+    } catch (IOException e) {
+      throw new ClientException(
+          ExitStatus.FAILED,
+          "Cannot write the scripts to " + directory + ". Choose a writable directory.",
+          e);
+    }
+    session.printMessage(
+        "The scripts contain passwords. Run each with bash, as root on its host. Then repeat this command without --print for the remaining steps.");
+  }
+}

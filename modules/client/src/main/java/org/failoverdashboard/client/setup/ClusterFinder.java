@@ -1,0 +1,333 @@
+package org.failoverdashboard.client.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
+import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
+import org.failoverdashboard.regions.api.edits.DiscoveryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+import org.failoverdashboard.regions.api.postgres.TopologyWalker;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a cluster's hosts over SSH, and matches them with the inventory. Changes nothing. */
+final class ClusterFinder {
+  private final OperatorSsh ssh;
+  private final SetupOptions options;
+  private final List<JsonNode> registered;
+  private final Map<HostPort, HostReport> reports = new HashMap<>();
+
+  ClusterFinder(OperatorSsh ssh, SetupOptions options, JsonNode inventory) {
+    this.ssh = ssh;
+    this.options = options;
+    this.registered = inventory.path("clusters").valueStream().toList();
+  }
+
+  /**
+   * @param newName asked only if the cluster is not in the inventory
+   */
+  ClusterLayout find(HostPort start, Supplier<String> newName) {
+    Optional<JsonNode> known = clusterOf(List.of(start));
+    if (options.standbyOf != null) {
+      return withNewStandby(options.standbyOf, start, known);
+    }
+    if (known.isPresent()) {
+      return layout(
+          known.get().path("name").asText(), known.get(), inventoryMembers(known.get(), null));
+    }
+    known =
+        clusterOf(
+            discover("node", start).stream()
+                .flatMap(it -> Stream.of(it.address(), it.replicationAddress()))
+                .toList());
+    if (known.isEmpty()) {
+      String name = newName.get();
+      if (named(name).isPresent()) {
+        throw ClientException.usage(
+            "Another cluster is already named %1$s. Choose another name, or add an empty host with --standby-of %1$s."
+                .formatted(name));
+      }
+      return layout(name, MissingNode.getInstance(), discover(name, start));
+    }
+    String name = known.get().path("name").asText();
+    List<Member> members = inventoryMembers(known.get(), null);
+    Optional<String> identity = inspect(start).server().map(ServerFacts::startedAt);
+    if (members.stream()
+        .noneMatch(it -> it.report().server().map(ServerFacts::startedAt).equals(identity))) {
+      members.add(member(freeName(name, start, members), start, start, false));
+    }
+    return layout(name, known.get(), members);
+  }
+
+  private ClusterLayout withNewStandby(String name, HostPort address, Optional<JsonNode> owner) {
+    JsonNode cluster =
+        named(name)
+            .orElseThrow(() ->
+                ClientException.usage(
+                    "There is no cluster " + name + ". Set up its primary first."));
+    if (owner.filter(it -> !it.equals(cluster)).isPresent()) {
+      throw refused(address + " belongs to the cluster " + owner.get().path("name").asText() + ".");
+    }
+    List<Member> members = inventoryMembers(cluster, address);
+    if (owner.isEmpty()) {
+      if (!isUnused(inspect(address))) {
+        throw refused(
+            address
+                + " already holds data. If it is a standby of "
+                + name
+                + ", omit --standby-of. Otherwise stop it and empty its data directory.");
+      }
+      members.add(member(freeName(name, address, members), address, address, true));
+    }
+    return layout(name, cluster, members);
+  }
+
+  private static boolean isUnused(HostReport host) {
+    return host.value("empty").equals("t")
+        && host.all("standby").isEmpty()
+        && host.role(SetupAccounts.REWIND).isEmpty();
+  }
+
+  private List<Member> inventoryMembers(JsonNode cluster, @Nullable HostPort newStandby) {
+    List<Member> members = new ArrayList<>();
+    for (JsonNode node : cluster.path("nodes")) {
+      String name = node.path("name").asText();
+      HostPort address = address(node);
+      boolean primary = node.path("role").asText().equals("primary");
+      try {
+        boolean needsCopy = !primary && address.equals(newStandby) && isUnused(inspect(address));
+        members.add(
+            primary ? 0 : members.size(),
+            member(name, address, replicationAddress(node), needsCopy));
+      } catch (ClientException unreachable) {
+        if (!node.path("maintenance").asBoolean()) {
+          throw new ClientException(
+              unreachable.status(),
+              unreachable.getMessage()
+                  + (primary ? "" : "\nTo continue without " + name + ", put it in maintenance."),
+              unreachable);
+        }
+        members.add(
+            new Member(
+                name,
+                address,
+                replicationAddress(node),
+                ipAddresses(address, replicationAddress(node)),
+                new HostReport(""),
+                true,
+                false));
+      }
+    }
+    return members;
+  }
+
+  private List<Member> discover(String name, HostPort start) {
+    ServerFacts first =
+        inspect(start)
+            .server()
+            .orElseThrow(() ->
+                refused(
+                    "PostgreSQL is not running at "
+                        + start
+                        + ". Start it. To make it a new standby, add --standby-of CLUSTER."));
+    DiscoveredCluster found =
+        ClusterDiscovery.discover(
+            new DiscoveryForm(
+                name,
+                start.host(),
+                start.port(),
+                null,
+                null,
+                null,
+                null,
+                "",
+                null,
+                options.addresses,
+                true),
+            start,
+            first,
+            this::query);
+    if (!found.complete()) {
+      throw new ClientException(
+          ExitStatus.FAILED,
+          found.notes().stream()
+              .filter(note -> !note.contains(" streams as "))
+              .collect(Collectors.joining("\n"))
+              .replace(
+                  "Specify its address under addresses: ",
+                  "If the address is wrong, use --addresses "));
+    }
+    List<Member> members = new ArrayList<>();
+    for (NodeForm node : Objects.requireNonNull(found.cluster().nodes())) {
+      HostPort address =
+          new HostPort(Objects.requireNonNull(node.host()), Objects.requireNonNull(node.port()));
+      HostPort replication =
+          new HostPort(
+              Objects.requireNonNullElse(node.replicationHost(), address.host()),
+              Objects.requireNonNullElse(node.replicationPort(), address.port()));
+      members.add(
+          "primary".equals(node.role()) ? 0 : members.size(),
+          member(Objects.requireNonNull(node.name()), address, replication, false));
+    }
+    return members;
+  }
+
+  private TopologyWalker.Answer query(HostPort address) {
+    try {
+      return inspect(address)
+          .server()
+          .<TopologyWalker.Answer>map(TopologyWalker.Answer.Facts::new)
+          .orElseGet(() -> new TopologyWalker.Answer.QueryFailed("PostgreSQL is not running"));
+    } catch (ClientException failure) {
+      return new TopologyWalker.Answer.QueryFailed(
+          String.valueOf(failure.getMessage()).replaceFirst("\\.$", ""));
+    }
+  }
+
+  private static ClusterLayout layout(String name, JsonNode inventory, List<Member> members) {
+    if (inventory.hasNonNull("patroni")
+        || inventory.hasNonNull("cloudnativepg")
+        || members.stream().anyMatch(it -> !it.report().all("manager").isEmpty())) {
+      throw refused(
+          "Another failover manager runs this cluster. Use 'failover add' to monitor it.");
+    }
+    ClusterLayout layout = new ClusterLayout(name, inventory, List.copyOf(members));
+    ServerFacts primary =
+        layout
+            .primary()
+            .report()
+            .server()
+            .filter(it -> !it.inRecovery() && !layout.primary().needsCopy())
+            .orElseThrow(
+                () -> refused(name + " has no running primary. Start it or fail over first."));
+    String version = layout.primary().report().value("version");
+    for (Member member : layout.reachable()) {
+      HostReport report = member.report();
+      if (!report.value("version").equals(version)) {
+        throw refused(
+            "%s has PostgreSQL %s, but the primary has %s. Install that version."
+                .formatted(member.address(), report.value("version"), version));
+      }
+      if (!member.needsCopy()
+          && report
+              .server()
+              .filter(it -> !it.systemIdentifier().equals(primary.systemIdentifier()))
+              .isPresent()) {
+        throw refused(
+            member.address()
+                + " runs another database than the primary. Correct the node's address, or stop that server.");
+      }
+      if (!report.value("hba_error").isEmpty()) {
+        throw refused(
+            "pg_hba.conf on %s cannot be reloaded: %s. Correct it first."
+                .formatted(member.address().host(), report.value("hba_error")));
+      }
+      if (report.all("host_key").isEmpty()) {
+        throw refused(
+            "No SSH host key was found on "
+                + member.address().host()
+                + ". Check the output of 'sshd -T' there.");
+      }
+    }
+    return layout;
+  }
+
+  private Member member(String name, HostPort address, HostPort replication, boolean needsCopy) {
+    HostReport report = inspect(address);
+    return new Member(
+        name, address, replication, ipAddresses(address, replication), report, false, needsCopy);
+  }
+
+  private HostReport inspect(HostPort address) {
+    return reports.computeIfAbsent(
+        address,
+        _ ->
+            new HostReport(
+                ssh.run(
+                    address.host(),
+                    new ShellScript()
+                        .set("PORT", address.port())
+                        .set("MONITORING_USER", options.user)
+                        .running("inspect.sh"),
+                    "")));
+  }
+
+  private static String freeName(String cluster, HostPort address, List<Member> members) {
+    return Stream.concat(
+            Stream.of(address.host().split("\\.", 2)[0])
+                .filter(it -> it.matches("[a-z][a-z0-9-]*[a-z0-9]")),
+            IntStream.rangeClosed(members.size() + 1, 2 * members.size() + 1)
+                .mapToObj(number -> cluster + "-" + number))
+        .filter(name -> members.stream().noneMatch(it -> it.name().equals(name)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Optional<JsonNode> named(String name) {
+    return registered.stream().filter(it -> it.path("name").asText().equals(name)).findFirst();
+  }
+
+  private Optional<JsonNode> clusterOf(List<HostPort> addresses) {
+    return registered.stream()
+        .filter(cluster ->
+            cluster
+                .path("nodes")
+                .valueStream()
+                .anyMatch(node ->
+                    addresses.contains(address(node))
+                        || addresses.contains(replicationAddress(node))))
+        .findFirst();
+  }
+
+  private static HostPort address(JsonNode node) {
+    return new HostPort(node.path("host").asText(), node.path("port").asInt(5432));
+  }
+
+  private static HostPort replicationAddress(JsonNode node) {
+    return new HostPort(
+        node.path("replication_host").asText(address(node).host()),
+        node.path("replication_port").asInt(address(node).port()));
+  }
+
+  /** A name that only the database hosts can resolve is left out. */
+  private static List<String> ipAddresses(HostPort... addresses) {
+    Set<String> found = new TreeSet<>();
+    for (HostPort address : addresses) {
+      try {
+        Stream.of(InetAddress.getAllByName(address.host()))
+            .map(InetAddress::getHostAddress)
+            .forEach(found::add);
+      } catch (UnknownHostException unknown) {
+        if (found.isEmpty()) {
+          throw new ClientException(
+              ExitStatus.FAILED,
+              "Cannot resolve " + address.host() + " for pg_hba.conf. Use its IP address.",
+              unknown);
+        }
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  private static ClientException refused(String message) {
+    return new ClientException(ExitStatus.REFUSED, message);
+  }
+}

@@ -1,0 +1,68 @@
+package org.failoverdashboard.client.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.common.postgres.QuorumStandbyNames;
+
+/**
+ * A cluster as setup found it.
+ *
+ * @param inventory its entry in the inventory; a missing node for a new cluster
+ * @param members the primary first
+ */
+record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
+  /**
+   * One node.
+   *
+   * @param ipAddresses those from which it may connect to other nodes
+   * @param skipped whether it is in maintenance and could not be reached, so that its report is
+   *     empty
+   * @param needsCopy whether it is to become a new standby
+   */
+  record Member(
+      String name,
+      HostPort address,
+      HostPort replicationAddress,
+      List<String> ipAddresses,
+      HostReport report,
+      boolean skipped,
+      boolean needsCopy) {}
+
+  Member primary() {
+    return members.getFirst();
+  }
+
+  List<Member> reachable() {
+    return members.stream().filter(member -> !member.skipped()).toList();
+  }
+
+  /** Returns a node's entry in the inventory; a missing node for a new one. */
+  JsonNode entry(Member member) {
+    return inventory
+        .path("nodes")
+        .valueStream()
+        .filter(node -> node.path("name").asText().equals(member.name()))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
+  }
+
+  List<Member> newMembers() {
+    return members.stream().filter(member -> entry(member).isMissingNode()).toList();
+  }
+
+  String database() {
+    return entry(primary()).path("database").asText("postgres");
+  }
+
+  /**
+   * Whether a user maintains {@code synchronous_standby_names}, and so depends on the application
+   * names.
+   */
+  boolean hasOwnStandbyNames() {
+    String names = primary().report().value("synchronous_standby_names");
+    return !ManagedStandbyNames.isReplaceable(names) && QuorumStandbyNames.nodes(names).isEmpty();
+  }
+}

@@ -1,0 +1,158 @@
+package org.failoverdashboard.client.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ApiException;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+import org.jspecify.annotations.Nullable;
+
+/** The requests that setup sends to Failover Dashboard for one cluster. */
+record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
+  /** Covers the time in which new roles and reloads reach the standbys. */
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(20);
+
+  /** Checked, because it goes into authorized_keys, where a second line would be unrestricted. */
+  String publicKey() {
+    return require(
+        session.api().get("/ssh-key").path("public_key").asText(),
+        "^(ssh-ed25519 [A-Za-z0-9+/=]+ [\\w-]+)\\z",
+        "a valid SSH key");
+  }
+
+  /** Returns the address from which the responding instance reaches a node. */
+  String dashboardAddress(Member member) {
+    return require(
+        session.api().get("/admission?host=" + member.address().host()).path("hba").asText(),
+        " ([0-9a-f.:]+)/\\d+ ",
+        "its address for " + member.address().host());
+  }
+
+  private static String require(String response, String pattern, String what) {
+    return Pattern.compile(pattern)
+        .matcher(response)
+        .results()
+        .findFirst()
+        .map(match -> match.group(1))
+        .orElseThrow(() ->
+            new ClientException(
+                ExitStatus.FAILED,
+                "Failover Dashboard did not return " + what + ". Check its log and its network."));
+  }
+
+  void addNodes(SetupAccounts.Account monitoring, Map<String, String> regions) {
+    ObjectNode created = JsonTrees.object().put("name", cluster.name());
+    created.putObject("policy").put("automatic_failover", false).put("wal_retention_bytes", 0);
+    ArrayNode nodes = created.putArray("nodes");
+    JsonNode reference = cluster.entry(cluster.primary()).path("password_reference");
+    for (Member member : cluster.newMembers()) {
+      ObjectNode node =
+          nodes
+              .addObject()
+              .put("name", member.name())
+              .put("region", regions.get(member.name()))
+              .put("role", member.equals(cluster.primary()) ? "primary" : "standby")
+              .put("host", member.address().host())
+              .put("port", member.address().port())
+              .put("database", cluster.database())
+              .put("user", monitoring.role().name())
+              .put(
+                  reference.isTextual() ? "password_reference" : "password",
+                  reference.asText(monitoring.password()));
+      if (!member.replicationAddress().equals(member.address())) {
+        node.put("replication_host", member.replicationAddress().host())
+            .put("replication_port", member.replicationAddress().port());
+      }
+      if (!cluster.inventory().isMissingNode()) {
+        retry(() -> session.api().post(path("nodes?check=" + !member.needsCopy()), node));
+      }
+    }
+    if (cluster.inventory().isMissingNode()) {
+      retry(() -> session.api().post("/clusters", created));
+    }
+  }
+
+  Optional<JsonNode> hostAccess(Member member) {
+    try {
+      return Optional.of(session.api().get(hostAccessPath(member)));
+    } catch (ApiException e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  void setHostAccess(Member member, JsonNode access) {
+    retry(() -> session.api().put(hostAccessPath(member), access));
+  }
+
+  void updatePolicy(ObjectNode fields) {
+    retry(() -> session.api().update(path("policy"), fields));
+  }
+
+  void enableSynchronousReplication(String goal, @Nullable NoStandbyAction action) {
+    String path =
+        path(
+            "lose-nothing?goal="
+                + goal
+                + (action == null ? "" : "&on_no_standby=" + action.word()));
+    retry(() -> session.api().post(path, JsonTrees.object()));
+    session.printMessage(session.api().get(path).path("summary").asText());
+  }
+
+  /**
+   * Waits until the running standbys are seen to stream. If they do not, the next step says why.
+   */
+  void awaitMonitoring() {
+    long expected =
+        cluster.members().stream()
+            .filter(it -> it.report().server().filter(ServerFacts::inRecovery).isPresent())
+            .count();
+    session.await(
+        SETTLE_TIME,
+        () ->
+            session.api().get(path("readiness")).hasNonNull("ready")
+                && Collections.frequency(
+                        session.api().get(path("status")).path("nodes").findValuesAsText("state"),
+                        "STREAMING")
+                    >= expected);
+  }
+
+  private void retry(Runnable request) {
+    boolean accepted =
+        session.await(
+            SETTLE_TIME,
+            () -> {
+              try {
+                request.run();
+                return true;
+              } catch (ApiException notYet) {
+                return false;
+              }
+            });
+    if (!accepted) {
+      request.run();
+    }
+  }
+
+  private String hostAccessPath(Member member) {
+    return ApiClient.path("clusters", cluster.name(), "nodes", member.name(), "host-access");
+  }
+
+  private String path(String resource) {
+    return ApiClient.path("clusters", cluster.name()) + "/" + resource;
+  }
+}

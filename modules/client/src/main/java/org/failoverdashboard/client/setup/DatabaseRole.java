@@ -1,0 +1,85 @@
+package org.failoverdashboard.client.setup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.text.Normalizer;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.failoverdashboard.common.secrets.Sha256;
+
+/**
+ * A row of {@code pg_authid}. Passwords are compared with its hash, so that none is tried on a
+ * server or sent to one.
+ *
+ * @param createdBySetup whether setup may change its password
+ */
+record DatabaseRole(String name, String passwordHash, boolean superuser, boolean createdBySetup) {
+  private static final Pattern SCRAM = Pattern.compile("SCRAM-SHA-256\\$(\\d{1,7}):([^$]+)\\$.+");
+  private static final int ITERATIONS = 4_096;
+
+  static DatabaseRole create(String name, String password, byte[] salt) {
+    return new DatabaseRole(name, scram(password, salt, ITERATIONS), false, true);
+  }
+
+  String authenticationMethod() {
+    return passwordHash.startsWith("md5") ? "md5" : "scram-sha-256";
+  }
+
+  boolean hasPassword(String password) {
+    Matcher stored = SCRAM.matcher(passwordHash);
+    return passwordHash.equals(
+        stored.matches()
+            ? scram(
+                password,
+                Base64.getDecoder().decode(stored.group(2)),
+                Integer.parseInt(stored.group(1)))
+            : md5(password));
+  }
+
+  private String md5(String password) {
+    try {
+      return "md5"
+          + HexFormat.of()
+              .formatHex(
+                  MessageDigest.getInstance("MD5").digest((password + name).getBytes(UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime lacks MD5", e);
+    }
+  }
+
+  /** RFC 5802, section 3, in the format of RFC 5803. */
+  private static String scram(String password, byte[] salt, int iterations) {
+    try {
+      char[] normalized = Normalizer.normalize(password, Normalizer.Form.NFKC).toCharArray();
+      byte[] salted =
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+              .generateSecret(new PBEKeySpec(normalized, salt, iterations, 256))
+              .getEncoded();
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(salted, "HmacSHA256"));
+      Base64.Encoder base64 = Base64.getEncoder();
+      return "SCRAM-SHA-256$%s:%s$%s:%s"
+          .formatted(
+              iterations,
+              base64.encodeToString(salt),
+              base64.encodeToString(
+                  Sha256.digest().digest(mac.doFinal("Client Key".getBytes(UTF_8)))),
+              base64.encodeToString(mac.doFinal("Server Key".getBytes(UTF_8))));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime lacks PBKDF2", e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

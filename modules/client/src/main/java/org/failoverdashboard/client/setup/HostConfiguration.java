@@ -1,0 +1,160 @@
+package org.failoverdashboard.client.setup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.client.setup.SetupAccounts.Account;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+
+/**
+ * Generates the script that configures each host. Its lists are sorted, so that a switchover does
+ * not change them.
+ */
+record HostConfiguration(
+    ClusterLayout cluster,
+    SetupAccounts accounts,
+    List<String> dashboardAddresses,
+    String publicKey) {
+  private static final int FIRST_VERSION_WITH_SLOT_SYNC = 17;
+
+  String script(Member member) {
+    Optional<ConnectionString> upstream = member.report().connection("primary_conninfo");
+    ShellScript script =
+        new ShellScript()
+            .set("PORT", member.address().port())
+            .set("PUBLIC_KEY", publicKey)
+            .set("OWN_RULES", rules(member, true))
+            .set("OTHER_RULES", rules(member, false))
+            .set("PASSWORD_LINES", passwordLines())
+            .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
+            .set("SCRIPT_SETTINGS", scriptSettings());
+    if (member.equals(cluster.primary())) {
+      script
+          .set("DATABASE", cluster.database())
+          .set("ROLES_SQL", accounts.sql())
+          .set("ROLES_DESCRIPTION", accounts.description());
+    }
+    if (upstream.isPresent()
+        && !cluster.hasOwnStandbyNames()
+        && member.report().server().filter(it -> !it.ownName().equals(member.name())).isPresent()) {
+      script
+          .set("FORMER_CONNINFO", member.report().value("primary_conninfo"))
+          .set("CONNINFO", upstream.get().withApplicationName(member.name()).format());
+    }
+    if (member.needsCopy()) {
+      HostReport primary = cluster.primary().report();
+      script
+          .set(
+              "NEW_STANDBY",
+              member.report().server().map(ServerFacts::systemIdentifier).orElse("stopped"))
+          .set("PRIMARY_SETTINGS", String.join("\n", primary.all("copied_setting")))
+          .set("PRIMARY_RULES", String.join("\n", primary.all("hba_rule")));
+    }
+    return script
+        .set("HOST_SCRIPT", ShellScript.resource("failover-host.sh"))
+        .set("REJOIN_SCRIPT", ShellScript.resource("rejoin.sh"))
+        .running("configure.sh");
+  }
+
+  private String rules(Member member, boolean ownRoles) {
+    List<String> nodes =
+        cluster.members().stream().flatMap(it -> it.ipAddresses().stream()).toList();
+    String database = NodeSetupScript.inFile(cluster.database());
+    String replication =
+        member.report().number("version") >= FIRST_VERSION_WITH_SLOT_SYNC
+            ? "replication,postgres"
+            : "replication";
+    boolean tls = member.report().value("ssl").equals("on");
+    List<Rule> rules =
+        new ArrayList<>(
+            List.of(
+                new Rule(accounts.monitoring, database, dashboardAddresses),
+                new Rule(accounts.rewind, database, nodes)));
+    accounts.replication.forEach(account -> rules.add(new Rule(account, replication, nodes)));
+    return lines(
+        rules.stream()
+            .filter(rule -> rule.account().role().createdBySetup() == ownRoles)
+            .flatMap(rule -> rule.lines(tls)));
+  }
+
+  private record Rule(Account account, String database, List<String> addresses) {
+    Stream<String> lines(boolean serverHasTls) {
+      String type =
+          serverHasTls && !"disable".equals(account.tls().get("sslmode")) ? "hostssl" : "host";
+      return addresses.stream()
+          .map(address ->
+              String.join(
+                  " ",
+                  type,
+                  database,
+                  NodeSetupScript.inFile(account.role().name()),
+                  cidr(address),
+                  account.role().authenticationMethod()));
+    }
+  }
+
+  private static String cidr(String address) {
+    if (address.contains("/")) {
+      return address;
+    }
+    return address + (address.contains(":") ? "/128" : "/32");
+  }
+
+  /**
+   * Each line names its server, because other clusters on the host may have roles of the same name.
+   */
+  private String passwordLines() {
+    List<Account> stored = new ArrayList<>(accounts.replication);
+    stored.add(accounts.rewind);
+    if (accounts.monitoring.role().createdBySetup()) {
+      stored.add(accounts.monitoring);
+    }
+    return lines(
+        stored.stream()
+            .flatMap(account ->
+                Stream.ofNullable(account.password())
+                    .flatMap(password ->
+                        peers()
+                            .map(peer ->
+                                peer
+                                    + ":*:"
+                                    + escape(account.role().name(), ":")
+                                    + ":"
+                                    + escape(password, ":")))));
+  }
+
+  private String scriptSettings() {
+    return new ShellScript()
+        .set("REPLICATION", connection(accounts.replication.getFirst()))
+        .set("REWIND", connection(accounts.rewind) + " dbname=" + cluster.database())
+        .set("PEERS", peers().collect(Collectors.joining(" ")))
+        .set("DASHBOARD_ADDRESSES", String.join(" ", dashboardAddresses))
+        .assignments();
+  }
+
+  private static String connection(Account account) {
+    return Stream.concat(
+            Stream.of(Map.entry("user", account.role().name())), account.tls().entrySet().stream())
+        .filter(it -> !it.getValue().isEmpty())
+        .map(it -> it.getKey() + "=" + escape(it.getValue(), "' "))
+        .collect(Collectors.joining(" "));
+  }
+
+  private Stream<String> peers() {
+    return cluster.members().stream().map(it -> it.replicationAddress().toString()).sorted();
+  }
+
+  private static String escape(String value, String characters) {
+    return value.replaceAll("[\\\\" + characters + "]", "\\\\$0");
+  }
+
+  private static String lines(Stream<String> lines) {
+    return lines.distinct().sorted().collect(Collectors.joining("\n"));
+  }
+}

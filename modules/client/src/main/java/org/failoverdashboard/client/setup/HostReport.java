@@ -1,0 +1,94 @@
+package org.failoverdashboard.client.setup;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.ServerFacts;
+
+/** The output of inspect.sh for one host. It contains passwords, so it is never printed. */
+final class HostReport {
+  private static final Pattern PASSWORD_LINE =
+      Pattern.compile("(?:(?:[^:\\\\]|\\\\.)*+:){4}((?:[^:\\\\]|\\\\.)*+).*");
+
+  private final List<String> lines;
+
+  HostReport(String output) {
+    this.lines = output.lines().toList();
+  }
+
+  List<String> all(String name) {
+    return lines.stream()
+        .filter(line -> line.startsWith(name + "\t"))
+        .map(line -> line.substring(name.length() + 1))
+        .toList();
+  }
+
+  String value(String name) {
+    return all(name).stream().findFirst().orElse("");
+  }
+
+  long number(String name) {
+    return Long.parseLong(value(name));
+  }
+
+  private Stream<String[]> rows(String name) {
+    return all(name).stream().map(row -> row.split("\t", -1));
+  }
+
+  Optional<ConnectionString> connection(String name) {
+    try {
+      return all(name).stream().findFirst().map(ConnectionString::parse);
+    } catch (IllegalArgumentException invalid) {
+      throw new ClientException(
+          ExitStatus.FAILED,
+          "Cannot read the " + name + " of a node: " + invalid.getMessage(),
+          invalid);
+    }
+  }
+
+  /** Returns the server's place in its cluster; empty if it is stopped. */
+  Optional<ServerFacts> server() {
+    return rows("server")
+        .findFirst()
+        .map(row ->
+            new ServerFacts(
+                row[0].equals("t"),
+                row[1],
+                row[2],
+                value("cluster_name"),
+                connection("primary_conninfo")
+                    .flatMap(it -> it.value("application_name"))
+                    .orElse(null),
+                rows("sender")
+                    .findFirst()
+                    .map(sender -> new HostPort(sender[0], Integer.parseInt(sender[1])))
+                    .orElse(null),
+                rows("standby")
+                    .map(standby ->
+                        new ServerFacts.Standby(
+                            standby[0], standby[1].isEmpty() ? null : standby[1]))
+                    .toList()));
+  }
+
+  Optional<DatabaseRole> role(String name) {
+    return rows("role")
+        .filter(row -> row[0].equals(name))
+        .findFirst()
+        .map(row -> new DatabaseRole(name, row[1], row[2].equals("t"), row[3].equals("t")));
+  }
+
+  Stream<String> passwords() {
+    return Stream.concat(
+        connection("primary_conninfo").flatMap(it -> it.value("password")).stream(),
+        all("password_line").stream()
+            .map(PASSWORD_LINE::matcher)
+            .filter(Matcher::matches)
+            .map(line -> line.group(1).replaceAll("\\\\(.)", "$1")));
+  }
+}

@@ -1,0 +1,164 @@
+package org.failoverdashboard.client.setup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.OnOff;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command line of {@code failover setup}. Each question has an option. */
+public final class SetupOptions {
+  enum Durability {
+    REGION,
+    NODE,
+    ASYNC,
+    KEEP
+  }
+
+  @Parameters(
+      paramLabel = "[USER@]HOST[:PORT]",
+      description = "Any server of the cluster, with your SSH user and its PostgreSQL port.")
+  String server = "";
+
+  @Option(names = "--name", paramLabel = "CLUSTER", description = "The name of a new cluster.")
+  @Nullable String name;
+
+  @Option(
+      names = "--region",
+      paramLabel = "CODE",
+      description = "The region of new nodes, such as eu-central-1.")
+  @Nullable String region;
+
+  @Option(
+      names = "--regions",
+      paramLabel = "HOST=CODE",
+      split = ",",
+      description = "The regions of individual hosts or nodes.")
+  Map<String, String> regions = new HashMap<>();
+
+  @Option(
+      names = "--durability",
+      paramLabel = "GOAL",
+      description =
+          "region or node: commits survive its loss. async: commits do not wait. keep: no change.")
+  @Nullable Durability durability;
+
+  @Option(
+      names = "--on-no-standby",
+      paramLabel = "block|continue",
+      description = "What commits do without a synchronous standby.")
+  @Nullable NoStandbyAction onNoStandby;
+
+  @Option(
+      names = "--max-loss-bytes",
+      paramLabel = "N",
+      description = "With async: the WAL that a failover may lose. Default: 16 MiB.")
+  @Nullable Long maxLossBytes;
+
+  @Option(
+      names = "--automatic",
+      paramLabel = "on|off",
+      description = "Automatic failover. The first setup turns it on.")
+  @Nullable OnOff automatic;
+
+  @Option(
+      names = "--restart",
+      paramLabel = "on|off",
+      description = "Restart the servers if pg_rewind needs it. --yes does not imply this.")
+  @Nullable OnOff restart;
+
+  @Option(
+      names = "--standby-of",
+      paramLabel = "CLUSTER",
+      description = "Make the empty HOST a new standby of this cluster.")
+  @Nullable String standbyOf;
+
+  @Option(
+      names = "--addresses",
+      paramLabel = "FROM=HOST:PORT",
+      split = ",",
+      description = "Replace discovered addresses.")
+  Map<String, String> addresses = new HashMap<>();
+
+  @Option(
+      names = "--dashboard-addresses",
+      paramLabel = "CIDR",
+      split = ",",
+      description = "Where all instances connect from. Default: the responding one.")
+  List<String> dashboardAddresses = new ArrayList<>();
+
+  @Option(
+      names = "--user",
+      paramLabel = "ROLE",
+      description = "The monitoring role of a new cluster. Default: failover.")
+  String user = "failover";
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Passwords of existing roles that the hosts do not have, one on each line.")
+  @Nullable Path passwordFile;
+
+  @Option(
+      names = "--ssh-option",
+      paramLabel = "NAME=VALUE",
+      description = "An option for your ssh, such as Port=2222. Repeatable.")
+  List<String> sshOptions = new ArrayList<>();
+
+  void validate() {
+    if (maxLossBytes != null && (maxLossBytes < 1 || durability != Durability.ASYNC)) {
+      throw ClientException.usage(
+          "--max-loss-bytes needs --durability async and a number above 0.");
+    }
+    if (!user.matches("[a-z_][a-z0-9_]{0,62}")) {
+      throw ClientException.usage(
+          "--user must consist of lower-case letters, digits and underscores.");
+    }
+    for (String address : dashboardAddresses) {
+      try {
+        String[] parts = address.split("/", 2);
+        int bits = InetAddress.ofLiteral(parts[0]).getAddress().length * Byte.SIZE;
+        if (!address.matches("[0-9a-fA-F:.]+(/\\d+)?")
+            || (parts.length > 1 && Integer.parseInt(parts[1]) > bits)) {
+          throw new IllegalArgumentException(address);
+        }
+      } catch (IllegalArgumentException invalid) {
+        throw new ClientException(
+            ExitStatus.USAGE,
+            "--dashboard-addresses takes IP addresses or ranges such as 10.0.0.0/24, not "
+                + address
+                + ".",
+            invalid);
+      }
+    }
+  }
+
+  List<String> passwords() {
+    if (passwordFile == null) {
+      return List.of();
+    }
+    try (InputStream in = Files.newInputStream(passwordFile)) {
+      return new String(in.readNBytes(4_096), StandardCharsets.UTF_8)
+          .replace("\uFEFF", "")
+          .lines()
+          .toList();
+    } catch (IOException e) {
+      throw new ClientException(
+          ExitStatus.USAGE,
+          "Cannot read " + passwordFile + ". Check that the file exists and is readable.",
+          e);
+    }
+  }
+}

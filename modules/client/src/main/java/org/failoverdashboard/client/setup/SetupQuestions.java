@@ -1,0 +1,141 @@
+package org.failoverdashboard.client.setup;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.OnOff;
+import org.failoverdashboard.client.Terminal;
+import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.client.setup.SetupOptions.Durability;
+import org.failoverdashboard.regions.api.edits.CloudRegions;
+import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.jspecify.annotations.Nullable;
+
+/** Takes each decision from its option, or else asks the operator. */
+record SetupQuestions(SetupOptions options, Terminal terminal) {
+  String clusterName() {
+    return answer(
+        options.name,
+        "Cluster name: ",
+        "--name",
+        it -> it.matches("[a-z0-9]([a-z0-9-]{0,56}[a-z0-9])?"),
+        "Use up to 58 lower-case letters, digits and hyphens.");
+  }
+
+  /** Returns the region of every node, by node name. */
+  Map<String, String> regions(ClusterLayout cluster, List<String> known) {
+    Map<String, String> unused = new TreeMap<>(options.regions);
+    Map<String, String> regions = new HashMap<>();
+    cluster.members().forEach(member -> keys(member).forEach(unused::remove));
+    if (!unused.isEmpty()) {
+      throw ClientException.usage(
+          "--regions names %s, but the hosts are %s. A standby is found only while it streams."
+              .formatted(
+                  String.join(", ", unused.keySet()),
+                  cluster.members().stream()
+                      .map(it -> it.address().host())
+                      .collect(Collectors.joining(", "))));
+    }
+    for (Member member : cluster.members()) {
+      String given =
+          keys(member)
+              .flatMap(key -> Stream.ofNullable(options.regions.get(key)))
+              .findFirst()
+              .orElse(options.region);
+      regions.put(
+          member.name(),
+          cluster.entry(member).has("region")
+              ? cluster.entry(member).path("region").asText()
+              : answer(
+                  given,
+                  "Region of %s (%s): ".formatted(member.name(), member.address().host()),
+                  "--region or --regions",
+                  code -> known.contains(code) || CloudRegions.of(code).isPresent(),
+                  "Use a cloud region such as eu-central-1, or create the region under Inventory."));
+    }
+    return regions;
+  }
+
+  private static Stream<String> keys(Member member) {
+    return Stream.of(member.name(), member.address().toString(), member.address().host());
+  }
+
+  Durability durability(ClusterLayout cluster) {
+    if (options.durability != null) {
+      return options.durability;
+    }
+    if (cluster.members().size() == 1
+        || cluster.inventory().at("/policy/max_loss_bytes").asLong() > 0
+        || !cluster.inventory().at("/policy/synchronous_goal").asText("none").equals("none")
+        || cluster.hasOwnStandbyNames()) {
+      return Durability.KEEP;
+    }
+    return Durability.valueOf(
+        choose(
+            """
+              region  Commits wait for a standby in another region, and survive the loss of a region.
+              node    Commits wait for any standby, and survive the loss of a host.
+              async   Commits do not wait. A failover can lose some, and a lost host needs an operator.
+            Durability goal\
+            """,
+            "--durability",
+            "region|node|async"));
+  }
+
+  NoStandbyAction onNoStandby() {
+    return NoStandbyAction.valueOf(
+        choose(
+            "Should commits block or continue while the only standby is down",
+            "--on-no-standby",
+            "block|continue"));
+  }
+
+  boolean restart() {
+    return options.restart != null
+        ? options.restart == OnOff.ON
+        : choose(
+                "pg_rewind needs wal_log_hints, and that needs a restart of each server. Without it, a failed primary is copied in full.\nRestart now, interrupting writes briefly",
+                "--restart on or --restart off",
+                "y|n")
+            .equals("Y");
+  }
+
+  private String choose(String question, String option, String choices) {
+    return answer(
+            null,
+            question + " [" + choices.replace('|', '/') + "]: ",
+            option,
+            it -> it.matches("(?i)" + choices),
+            "Enter one of the listed answers.")
+        .toUpperCase(Locale.ROOT);
+  }
+
+  private String answer(
+      @Nullable String given,
+      String question,
+      String option,
+      Predicate<String> valid,
+      String rule) {
+    for (int attempt = 1; ; attempt++) {
+      String answer =
+          given != null
+              ? given
+              : terminal.ask(
+                  question, question + "?\nWithout a terminal, answer with " + option + ".");
+      if (valid.test(answer)) {
+        return answer;
+      }
+      String error = "'" + answer + "' is not valid. " + rule;
+      if (given != null || attempt == 3) {
+        throw ClientException.usage(error);
+      }
+      terminal.printError(error);
+    }
+  }
+}

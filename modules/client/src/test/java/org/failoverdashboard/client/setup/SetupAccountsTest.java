@@ -1,0 +1,88 @@
+package org.failoverdashboard.client.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
+import org.failoverdashboard.common.network.HostPort;
+import org.junit.jupiter.api.Test;
+
+class SetupAccountsTest {
+  private static String role(String name, String password, boolean createdBySetup) {
+    return "role\t%s\t%s\tf\t%s"
+        .formatted(
+            name,
+            DatabaseRole.create(name, password, new byte[16]).passwordHash(),
+            createdBySetup ? "t" : "");
+  }
+
+  private static SetupAccounts accounts(List<String> passwords, String... report) {
+    HostPort address = new HostPort("db1", 5432);
+    ClusterLayout.Member primary =
+        new ClusterLayout.Member(
+            "db1",
+            address,
+            address,
+            List.of(),
+            new HostReport(String.join("\n", report) + "\nversion\t15"),
+            false,
+            false);
+    return new SetupAccounts(
+        new ClusterLayout("orders", MissingNode.getInstance(), List.of(primary)),
+        "failover",
+        passwords);
+  }
+
+  @Test
+  void neverChangesThePasswordOfAnExistingRole() {
+    String existing = role("failover", "secret", false);
+
+    assertThatThrownBy(() -> accounts(List.of("wrong"), existing))
+        .hasMessageContaining("--password-file");
+    assertThat(accounts(List.of("secret"), existing).sql()).doesNotContain("\"failover\" PASSWORD");
+  }
+
+  @Test
+  void replacesALostPasswordOfItsOwnRoleWithoutSendingIt() {
+    SetupAccounts accounts = accounts(List.of(), role("failover_rewind", "lost", true));
+
+    assertThat(accounts.sql())
+        .contains("\"failover_rewind\" PASSWORD 'SCRAM")
+        .doesNotContain(accounts.rewind.password());
+  }
+
+  @Test
+  void findsAnEscapedMd5PasswordAmongOutdatedOnes() {
+    SetupAccounts accounts =
+        accounts(
+            List.of(),
+            "role\tcopier\tmd51d09e23a11e232739fb9290555cc83eb\tf\t",
+            "primary_conninfo\tuser=copier password=outdated",
+            "password_line\t*:*:*:copier:a\\:b\\\\c");
+
+    assertThat(accounts.replication)
+        .extracting(SetupAccounts.Account::password)
+        .containsExactly("a:b\\c");
+    assertThat(accounts.sql()).doesNotContain("copier");
+  }
+
+  @Test
+  void createsItsOwnReplicationRoleIfNoPasswordIsKnown() {
+    SetupAccounts accounts =
+        accounts(
+            List.of(),
+            role("copier", "unknown", false),
+            "primary_conninfo\tuser=copier sslmode=verify-full");
+
+    assertThat(accounts.replication.getFirst().role().name()).isEqualTo("failover_replicator");
+    assertThat(accounts.replication.getFirst().tls()).containsEntry("sslmode", "verify-full");
+    assertThat(accounts.warnings).hasSize(1);
+  }
+
+  @Test
+  void needsASuperuserBeforeVersion15() {
+    assertThatThrownBy(() -> accounts(List.of(), "version\t14"))
+        .hasMessageContaining("needs a superuser");
+  }
+}
