@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 
-/** Three database hosts and one application host in separate namespaces; see debian-hosts.sh. */
+/** Four database hosts and one application host in separate namespaces; see debian-hosts.sh. */
 final class DebianHosts implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(200);
@@ -62,8 +62,9 @@ final class DebianHosts implements AutoCloseable {
         Files.createDirectory(directory.resolve("bin")).resolve("ssh"),
         """
         #!/usr/bin/env bash
-        # ssh -o BatchMode=yes USER@10.77.0.N COMMAND...: as the real one, to a host that has no server for it.
-        exec nsenter --target "$(cat %s/${3##*.}.pid)" --all -- runuser -u "${3%%@*}" -- sh -c "cd /; ${*:4}"
+        # Supplies the operator's configuration, and keeps a copy of the dashboard's key.
+        [ "$4" != -i ] || cp -n "$5" %1$s/dashboard-key 2>/dev/null
+        exec /usr/bin/ssh -F %1$s/ssh_config "$@"
         """
             .formatted(hosts));
     Files.setPosixFilePermissions(
@@ -145,6 +146,15 @@ final class DebianHosts implements AutoCloseable {
     return List.of("nsenter", "--target", first, "--mount", "--net", "--pid", "--");
   }
 
+  /** Runs a shell command on the application host, in the directory of the SSH keys. */
+  Said onApplicationHost(String command) throws IOException {
+    return run(
+        Stream.concat(
+                inside().stream(), Stream.of("bash", "-ec", "cd " + directory + "; " + command))
+            .toList(),
+        "");
+  }
+
   /** What is pasted into psql there, as the superuser. */
   String psql(int host, String pasted) throws IOException {
     return successful(on(host, "runuser", "-u", "postgres", "--", "psql", "-XAt"), pasted + "\n");
@@ -155,8 +165,8 @@ final class DebianHosts implements AutoCloseable {
     successful(on(host, "runuser", "-u", "postgres", "--", "bash", "-ec", command), "");
   }
 
-  void asRoot(int host, String command) throws IOException {
-    successful(on(host, "bash", "-ec", command), "");
+  String asRoot(int host, String command) throws IOException {
+    return successful(on(host, "bash", "-ec", command), "");
   }
 
   private List<String> on(int host, String... command) {
