@@ -167,8 +167,8 @@ class CsvServerListTest {
                       new Violation("regions", "are too many")));
             }))
         .hasMessage(
-            "host: (line 5) is no host; name: (line 4) is no name; latitude: (line 4) is too far;"
-                + " regions: are too many");
+            "host: (line 5) is no host; cluster: (line 4) 'b' is no name;"
+                + " latitude: (line 4) is too far; regions: are too many");
   }
 
   /** Merged cells are saved as one value and empty cells, over clusters too. */
