@@ -54,6 +54,7 @@ class RotateKeyCommandIT {
   private static final UUID PAIR = new UUID(0, 4);
   private static final UUID SESSION = new UUID(0, 5);
   private static final UUID CHANNEL = new UUID(0, 6);
+  private static final UUID SSH_KEY = new UUID(0, 7);
 
   /** What is encrypted is kept as bytes; these are bytes and not encrypted. */
   private static final List<String> HASHES =
@@ -78,10 +79,13 @@ class RotateKeyCommandIT {
           "select sealed_id_token from provider_session",
           SESSION,
           "select sealed_target from alert_channel",
-          CHANNEL);
+          CHANNEL,
+          "select sealed_key from ssh_key",
+          SSH_KEY);
 
   private static final List<String> ALL =
       List.of(
+          "of the SSH key",
           "of the channel",
           "of the lost rows",
           "of the node",
@@ -119,7 +123,7 @@ class RotateKeyCommandIT {
     SecretCipher old = SecretTools.cipher(OLD, null);
     execute(
         "truncate cluster, node, region, failover, failover_step, signing_key,"
-            + " person_session, alert_channel cascade");
+            + " person_session, alert_channel, ssh_key cascade");
     execute("insert into region values ('eu', 'Europe', 50, 8, 'eu', 0)");
     insert(
         "insert into cluster (id, name, policy, patroni_password) values ('"
@@ -173,6 +177,9 @@ class RotateKeyCommandIT {
         "insert into lost_transaction_report values ('%s', 'orders-eu', '%s', 1, '', ?)"
             .formatted(FAILOVER, CLUSTER),
         old.encrypt(FAILOVER, "of the lost rows"));
+    insert(
+        "insert into ssh_key values ('" + SSH_KEY + "', 'public', ?)",
+        old.encrypt(SSH_KEY, "of the SSH key"));
   }
 
   /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
@@ -200,6 +207,7 @@ class RotateKeyCommandIT {
             "cluster.client_secrets",
             "failover_step.upstream",
             "node_upstream.upstream",
+            "ssh_key.sealed_key",
             "signing_key.sealed_pair",
             "lost_transaction_report.sealed_rows",
             "provider_session.sealed_id_token",
@@ -208,9 +216,9 @@ class RotateKeyCommandIT {
 
   @Test
   void reencryptsAllSecretsAndIsIdempotent() throws SQLException {
-    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1);
+    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
     assertThat(opened(NEW)).isEqualTo(ALL);
-    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
     assertThatThrownBy(() -> opened(OLD)).isInstanceOf(MissingSecretException.class);
   }
 
@@ -262,7 +270,7 @@ class RotateKeyCommandIT {
 
     KeyRotationResult done = SecretTools.reencrypt(control, NEW, OLD, true);
 
-    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 1, 0, 1, 1, 1);
+    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 0, 1, 1, 1);
     assertThat(done.left()).containsExactly(PAIR + " (token signing keys)");
     assertThat(openedUpstream(NEW)).isEqualTo("of the upstream");
     assertThat(read("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
@@ -290,7 +298,7 @@ class RotateKeyCommandIT {
     execute("select grant_daily_work('daily')");
     control.setUser("daily");
     try {
-      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1);
+      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
     } finally {
       control.setUser(server.settings().superuser());
       execute("drop owned by daily");
