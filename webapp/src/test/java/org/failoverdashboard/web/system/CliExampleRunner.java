@@ -29,8 +29,11 @@ record CliExampleRunner(URI server, String apiKey) {
 
   record Result(int exitCode, String output) {}
 
+  /** Excludes setup, which would connect to the example's address. {@link SetupIT} runs it. */
   static boolean isExample(String line) {
-    return line.startsWith("./failover ") && COMMANDS.contains(line.split("\\s+", 3)[1]);
+    return line.startsWith("./failover ")
+        && !line.startsWith("./failover setup ")
+        && COMMANDS.contains(line.split("\\s+", 3)[1]);
   }
 
   /** Supports quotes, continuation lines, comments and output redirection. */
