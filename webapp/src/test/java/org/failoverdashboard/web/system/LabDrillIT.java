@@ -3,6 +3,7 @@ package org.failoverdashboard.web.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
@@ -23,11 +24,13 @@ final class LabDrillIT {
   private final RunningSystem system = RunningSystem.get();
   private final DashboardClient client = system.program().client();
   private String inventory = "";
+  private List<String> earlierIncidents = List.of();
 
   @BeforeEach
   void begin() {
     system.program().awaitHealthy();
     inventory = client.get("/api/v1/inventory").asText();
+    earlierIncidents = client.get("/api/v1/incidents?limit=5").findValuesAsText("id");
   }
 
   @AfterEach
@@ -173,6 +176,7 @@ final class LabDrillIT {
     for (JsonNode incident : client.get("/api/v1/incidents?limit=5").path("items")) {
       if (incident.path("old_primary").asText().equals(primary.name())
           && incident.path("kind").asText().equals("DRILL")
+          && !earlierIncidents.contains(incident.path("id").asText())
           && !incident.path("ended_at").isNull()) {
         return Optional.of(incident);
       }
