@@ -54,7 +54,7 @@ final class DocumentExamplesIT {
       Map.ofEntries(
           Map.entry("list", "orders +\\w+ +orders-"),
           Map.entry("show", "orders-\\S+ +\\S+:\\d+ +\\S+ +primary"),
-          Map.entry("readiness", "orders +[a-z ]+\\d+ +\\w"),
+          Map.entry("readiness", "orders +[a-z, ]+\\d+ +\\w"),
           Map.entry("history", "orders-"),
           Map.entry("alerts", "No open alerts|SEVERITY"),
           Map.entry("status", "is UP"),
