@@ -5,6 +5,14 @@ import { bytes } from "./format.js";
 /** An incident that has not ended, whatever it waits for. */
 export const running = (incident) => incident.ended_at === null;
 
+/** An incident stays open after its end until the cluster is protected again and any data loss is reviewed. */
+export const isOpen = (incident) => running(incident) || incident.awaiting_protection === true || incident.loss_unreviewed === true;
+
+const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill" };
+
+/** Names an incident's kind. An unavailable primary is called a failover only once a standby was promoted. */
+export const kindLabel = ({ kind, new_primary: promoted }) => (kind === "FAILOVER" && !promoted ? "Primary unavailable" : KINDS[kind] ?? kind);
+
 /** A failure that is still unconfirmed after this long needs an operator. */
 const PROVED_WITHIN_MS = 60_000;
 
@@ -31,11 +39,15 @@ export function actsIn({ acts_at: at }, now) {
 }
 
 /**
- * Sorts incidents as blocked, active, ended; newest first within each group. UUIDv7 ids sort by time.
- * @param open returns whether an incident is active
+ * Sorts incidents as blocked, active, ended but open, closed; newest first within each group. UUIDv7 ids sort by time.
+ * @param open returns whether an incident is open
  */
-export function urgentFirst(incidents, now, open = running) {
-  const urgency = (incident) => (open(incident) ? (waits(incident, now) ? 0 : 1) : 2);
+export function urgentFirst(incidents, now, open = isOpen) {
+  const urgency = (incident) => {
+    if (!open(incident)) return 3;
+    if (!running(incident)) return 2;
+    return waits(incident, now) ? 0 : 1;
+  };
   return [...incidents].sort((a, b) => urgency(a) - urgency(b) || (a.id < b.id ? 1 : -1));
 }
 
@@ -45,8 +57,8 @@ export function begunSince(before, now) {
   return now.filter(({ id }) => !known.has(id)).length;
 }
 
-/** Keeps the newest incidents and all active ones. */
-export const remembered = (newestFirst, most) => newestFirst.filter((incident, at) => at < most || running(incident));
+/** Keeps the newest incidents and all open ones. */
+export const remembered = (newestFirst, most) => newestFirst.filter((incident, at) => at < most || isOpen(incident));
 
 /**
  * Returns an incident's headline.

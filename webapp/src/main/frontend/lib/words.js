@@ -99,8 +99,25 @@ export function clusterLook({ diagnosis, paused, readiness, primary, nodes = [] 
   const standbys = nodes.filter(({ name }) => name !== primary);
   return standbys.length > 0 && standbys.every(({ state }) => state === "LAGGING") ? LATE : seen;
 }
-/** Returns an incident's status. A switchover is not a failure, and a temporary block needs no operator. */
-export function incidentLook(incident, now) {
+
+const AWAITING_PROTECTION = { word: "Not protected yet", icon: "warning", tone: "warning" };
+const LOSS_UNREVIEWED = { word: "Review data loss", icon: "warning", tone: "failed" };
+const LOSS_REVIEWED = { word: "Loss reviewed", icon: "healthy", tone: "idle" };
+
+/** Returns every status of an incident, most urgent first. It can await both protection and a loss review. */
+export function incidentLooks(incident, now) {
+  const loss = incident.loss_unreviewed ? [LOSS_UNREVIEWED] : [];
+  if (running(incident)) return [stateLook(incident, now), ...loss];
+  const pending = incident.awaiting_protection ? [...loss, AWAITING_PROTECTION] : loss;
+  if (pending.length > 0) return pending;
+  return [incident.loss_review && incident.state === "RESOLVED" ? LOSS_REVIEWED : stateLook(incident, now)];
+}
+
+/** Returns an incident's most urgent status. */
+export const incidentLook = (incident, now) => incidentLooks(incident, now)[0];
+
+/** A switchover is not a failure, and a temporary block needs no operator. */
+function stateLook(incident, now) {
   const { state, kind } = incident;
   if (kind === "SWITCHOVER" && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
   const left = actsIn(incident, now);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { begunSince, headline, remembered, rpo, urgentFirst, waits } from "../lib/incidents.js";
+import { begunSince, headline, isOpen, kindLabel, remembered, rpo, urgentFirst, waits } from "../lib/incidents.js";
 import { after, empty } from "../lib/state.js";
-import { incidentLook, phaseWord } from "../lib/words.js";
+import { incidentLook, incidentLooks, phaseWord } from "../lib/words.js";
 
 const incident = (id, state = "RESOLVED") => ({ id, state, phases: [], ended_at: ["RUNNING", "BLOCKED"].includes(state) ? null : "2026-11-24T12:00:00Z" });
 const ids = (incidents) => incidents.map(({ id }) => id).join(" ");
@@ -74,4 +74,27 @@ test("a primary is called failed only after confirmation", () => {
   assert.equal(headline(stalled, seen("COMMITS_STALLED")), "orders: writes are stalled on eu");
   assert.equal(headline(stalled, seen("PRIMARY_DEAD")), lost);
   assert.equal(headline({ ...blocked, state: "RECOVERED", ended_at: suspected.started_at }), "orders: primary eu was suspected of failure");
+});
+
+const unprotected = { ...incident("2"), awaiting_protection: true };
+const unreviewed = { ...incident("1"), loss_unreviewed: true };
+
+test("an ended incident stays open until the cluster is protected and the loss is reviewed", () => {
+  const all = [incident("4"), incident("3"), unprotected, unreviewed, incident("0", "RUNNING")];
+  assert.equal(ids(all.filter(isOpen)), "2 1 0");
+  assert.equal(ids(remembered(all, 1)), "4 2 1 0");
+  assert.equal(ids(urgentFirst(all)), "0 2 1 4 3");
+});
+
+test("only a closed incident without data loss is green", () => {
+  const looks = (value) => incidentLooks(value, BEGUN).map(({ word, tone }) => `${word}: ${tone}`);
+  assert.deepEqual(looks({ ...unprotected, ...unreviewed }), ["Review data loss: failed", "Not protected yet: warning"]);
+  assert.deepEqual(looks({ ...suspected, awaiting_protection: true, loss_unreviewed: true }), ["Active: failed", "Review data loss: failed"]);
+  assert.deepEqual(looks({ ...incident("1"), loss_review: { note: "Restored" } }), ["Loss reviewed: idle"]);
+  assert.deepEqual(looks(incident("1")), ["Resolved: good"]);
+});
+
+test("an incident is called a failover only after a promotion", () => {
+  const all = [suspected, { ...suspected, new_primary: "us" }, { kind: "SWITCHOVER" }, { kind: "STALL" }, { kind: "DRILL" }];
+  assert.deepEqual(all.map(kindLabel), ["Primary unavailable", "Failover", "Switchover", "Write stall", "Drill"]);
 });
