@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.plan;
 
+import java.time.Duration;
 import java.util.Collection;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -27,6 +28,11 @@ public interface FailoverListener {
 
   /** A real write was acknowledged. */
   void writable(Node node);
+
+  /** A real write was acknowledged, and clients could already commit this long ago. */
+  default void writable(Node node, Duration ago) {
+    writable(node);
+  }
 
   /** A write is durable locally, but commits are waiting for a synchronous standby. */
   void awaitingStandby(Node node);
