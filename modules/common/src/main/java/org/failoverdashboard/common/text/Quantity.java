@@ -1,0 +1,114 @@
+package org.failoverdashboard.common.text;
+
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Parses and formats editable sizes and durations with the units of postgresql.conf. Each constant
+ * is the unit in which a value is stored. Unlike {@link UnitFormat}, it never rounds.
+ */
+public enum Quantity {
+  BYTES("_bytes", "B", "16 GB"),
+  MILLISECONDS("_ms", "ms", "30 s"),
+  MINUTES("_minutes", "min", "10 min"),
+  DAYS("_days", "d", "7 d");
+
+  private record Unit(String symbol, long factor) {}
+
+  private static final List<Unit> SIZES =
+      List.of(
+          new Unit("B", 1),
+          new Unit("kB", 1L << 10),
+          new Unit("MB", 1L << 20),
+          new Unit("GB", 1L << 30),
+          new Unit("TB", 1L << 40));
+  private static final List<Unit> DURATIONS =
+      List.of(
+          new Unit("ms", 1),
+          new Unit("s", 1_000),
+          new Unit("min", 60_000),
+          new Unit("h", 3_600_000),
+          new Unit("d", 86_400_000));
+  private static final Pattern SYNTAX =
+      Pattern.compile("([+-]?\\d{1,30}(?:\\.\\d{1,30})?)\\h*([A-Za-z]*)");
+
+  private final String fieldSuffix;
+  private final String baseSymbol;
+  private final String example;
+
+  Quantity(String fieldSuffix, String baseSymbol, String example) {
+    this.fieldSuffix = fieldSuffix;
+    this.baseSymbol = baseSymbol;
+    this.example = example;
+  }
+
+  /** Returns the unit that ends a field name such as {@code cool_down_ms}. */
+  public static Optional<Quantity> ofField(String name) {
+    return Stream.of(values()).filter(it -> name.endsWith(it.fieldSuffix)).findFirst();
+  }
+
+  /**
+   * Parses text such as {@code 1.5 GB}. A plain number is in this unit. The caller checks the
+   * range.
+   *
+   * @throws IllegalArgumentException with a reason that can follow the field name
+   */
+  public long parse(String text) {
+    Matcher parts = SYNTAX.matcher(text.strip());
+    if (!parts.matches()) {
+      throw syntaxError();
+    }
+    String symbol = parts.group(2).isEmpty() ? baseSymbol : parts.group(2);
+    BigDecimal[] division =
+        new BigDecimal(parts.group(1))
+            .multiply(BigDecimal.valueOf(factor(symbol)))
+            .divideAndRemainder(BigDecimal.valueOf(factor(baseSymbol)));
+    if (division[1].signum() != 0) {
+      throw new IllegalArgumentException("must be a whole number of " + plural());
+    }
+    try {
+      return division[0].longValueExact();
+    } catch (ArithmeticException overflow) {
+      throw new IllegalArgumentException("must be a smaller number, such as " + example, overflow);
+    }
+  }
+
+  /** Uses the largest unit that divides the value, so that {@link #parse} restores it exactly. */
+  public String format(long value) {
+    for (Unit unit : units().reversed()) {
+      long step = unit.factor() / factor(baseSymbol);
+      if (value != 0 && step > 1 && value % step == 0) {
+        return value / step + " " + unit.symbol();
+      }
+    }
+    return value + " " + baseSymbol;
+  }
+
+  private List<Unit> units() {
+    return this == BYTES ? SIZES : DURATIONS;
+  }
+
+  private long factor(String symbol) {
+    return units().stream()
+        .filter(unit -> unit.symbol().equalsIgnoreCase(symbol))
+        .findFirst()
+        .orElseThrow(this::syntaxError)
+        .factor();
+  }
+
+  private IllegalArgumentException syntaxError() {
+    String symbols = String.join(", ", units().stream().map(Unit::symbol).toList());
+    return new IllegalArgumentException(
+        "must be a number of %s, or a number with a unit (%s), such as %s"
+            .formatted(plural(), symbols, example));
+  }
+
+  private String plural() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
