@@ -8,6 +8,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 
 /**
@@ -22,6 +24,7 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
       "/incidents/*",
       "/readiness",
       "/alerts",
+      "/settings/alerts",
       "/simulate",
       "/audit",
       "/errors"
@@ -29,6 +32,8 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 public class DashboardPageServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
   private static final String REPORT = "/report";
+  private static final Pattern CLUSTER_TAB =
+      Pattern.compile("([^/]+)/(replication|readiness|clients|history|settings)");
 
   /** Collection URLs that redirect to the overview. */
   private static final Set<String> ON_OVERVIEW = Set.of("/clusters", "/regions", "/moves");
@@ -43,6 +48,12 @@ public class DashboardPageServlet extends HttpServlet {
     if (name.isEmpty() && ON_OVERVIEW.contains(kind)) {
       response.sendRedirect(request.getContextPath() + "/");
       return;
+    }
+    if (kind.equals("/clusters")) {
+      Matcher tab = CLUSTER_TAB.matcher(name);
+      boolean named = tab.matches();
+      request.setAttribute("tab", named ? tab.group(2) : "summary");
+      name = named ? tab.group(1) : name;
     }
     subject(kind, name).show(request, response);
   }
@@ -61,6 +72,7 @@ public class DashboardPageServlet extends HttpServlet {
       case "/moves" -> pageResolver.move(name);
       case "/readiness" -> ResolvedPage.of("/readiness.xhtml", "");
       case "/alerts" -> ResolvedPage.of("/alerts.xhtml", "");
+      case "/settings/alerts" -> ResolvedPage.of("/alert-settings.xhtml", "");
       case "/simulate" -> ResolvedPage.of("/simulate.xhtml", "");
       case "/audit" -> ResolvedPage.of("/audit.xhtml", "");
       case "/errors" -> ResolvedPage.of("/errors.xhtml", "");
