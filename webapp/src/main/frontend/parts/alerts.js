@@ -1,7 +1,7 @@
 // Open alerts with their actions, resolved alerts, and silences.
 
 import { h, on } from "../lib/dom.js";
-import { plural, since, stamp, time } from "../lib/format.js";
+import { duration, plural, since, stamp, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, clusterPath } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
@@ -11,13 +11,17 @@ const LOOK = {
   CRITICAL: { word: "Critical", icon: "down", tone: "failed" },
   WARNING: { word: "Warning", icon: "warning", tone: "warning" },
 };
+const ENDED = { word: "Resolved", icon: "healthy", tone: "idle" };
 
 export const alerts = ({ open, ended, silences }) => [
   h("p", { class: "sentence", "data-key": "sentence", role: "status" }, open.length === 0 ? "No open alerts." : `${plural(open.length, "alert")} ${open.length === 1 ? "is" : "are"} open`),
   open.length > 0 && h("section", { class: "card", "data-key": "open", "aria-label": "Open alerts" }, h("ul", { class: "findings" }, open.map((alert) => one(alert, Date.now())))),
-  silences.length > 0 && h("section", { class: "card", "data-key": "silences", "aria-label": "Silences" }, h("h2", null, "Silences"), h("ul", { class: "findings" }, silences.map(silence))),
-  ended.length > 0 && h("details", { class: "card", "data-key": "ended" }, h("summary", null, `Recently resolved: ${ended.length}`), h("ul", { class: "findings" }, ended.map(past))),
+  section("silences", "Silences", silences.map(silence), "No alerts are silenced."),
+  section("ended", "Recent history", ended.map(past), "No alerts were resolved recently."),
 ];
+
+const section = (key, title, items, emptyText) =>
+  h("section", { class: "card", "data-key": key, "aria-label": title }, h("h2", null, title), items.length > 0 ? h("ul", { class: "findings" }, items) : h("p", { class: "nothing" }, emptyText));
 
 /**
  * Renders an open alert with its remedy, notifications and acknowledgment.
@@ -48,8 +52,18 @@ const heard = ({ told }, now) =>
     ? ["No notification was sent."]
     : ["Notified: ", ...told.flatMap(({ channel, first_at: first, last_at: last }, at) => [at > 0 && ", ", `${channel} `, time(first, now), last !== first && [" and again ", time(last, now)]].flat()), "."];
 
-const past = (alert) =>
-  h("li", { "data-key": alert.id }, h("p", null, about(alert), alert.summary), h("p", { class: "quiet" }, "Resolved ", since(alert.resolved_at, Date.now()), ". ", ...heard(alert, Date.now())));
+/** The summary describes a state that has ended, so it has no severity badge. */
+function past(alert) {
+  const now = Date.now();
+  const { word } = LOOK[alert.severity] ?? LOOK.WARNING;
+  const length = duration(Date.parse(alert.resolved_at) - Date.parse(alert.opened_at));
+  return h(
+    "li",
+    { "data-key": alert.id },
+    h("p", null, badge(ENDED), " ", about(alert), alert.summary),
+    h("p", { class: "quiet" }, `${word} for ${length}, until `, time(alert.resolved_at, now), ". ", ...heard(alert, now), ...(alert.acknowledged ? inHand(alert.acknowledged, now) : [])),
+  );
+}
 
 const silence = ({ id, matching, ends_at: end, by, reason }) =>
   h(

@@ -47,6 +47,15 @@ public class AlertsPage {
     }
   }
 
+  /** Returns whether it is certain that no channel exists. */
+  public boolean isWithoutChannels() {
+    try {
+      return channelService.all().isEmpty();
+    } catch (ControlDatabaseException unavailable) {
+      return false;
+    }
+  }
+
   public Map<String, String> getTypes() {
     Map<String, String> types = new LinkedHashMap<>();
     types.put("Detect from address", "");

@@ -44,6 +44,7 @@ public enum PageType {
           "/incidents",
           "/readiness",
           "/alerts",
+          "/settings",
           "/inventory",
           "/simulate",
           "/access",

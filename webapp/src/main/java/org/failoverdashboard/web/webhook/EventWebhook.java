@@ -60,7 +60,7 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
         LOG.log(
             Level.ERROR,
             "The webhook rejected event {0} ({1}) with status {2}. The event is"
-                + " skipped. To notify users, add a channel on the Alerts page.",
+                + " skipped. To notify users, add a channel in Alert settings.",
             event.event().id(),
             event.event().type(),
             status);

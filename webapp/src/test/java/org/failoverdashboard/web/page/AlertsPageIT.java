@@ -42,7 +42,9 @@ final class AlertsPageIT {
           "kind": "observer-lost", "severity": "WARNING", "cluster": null, "region": null, "tags": [],
           "summary": "The observer two is gone", "opened_at": "2026-12-20T02:00:00Z", "acknowledged": null,
           "resolved_at": null, "told": []}],
-       "ended": [],
+       "ended": [{"id": "0194f7a0-0000-7000-8000-000000000005", "severity": "WARNING", "cluster": "orders",
+          "summary": "The standby orders-2 is 2 min behind", "told": [],
+          "opened_at": "2026-12-19T02:00:00Z", "resolved_at": "2026-12-19T02:04:00Z"}],
        "silences": [{"id": "0194f7a0-0000-7000-8000-000000000003", "by": "bob", "reason": "a new rack",
           "begins_at": "2026-12-20T02:00:00Z", "ends_at": "2026-12-21T02:00:00Z",
           "matching": {"clusters": [], "regions": ["ap-southeast-2"], "tags": [], "kinds": [], "severities": []}}]}
@@ -70,6 +72,8 @@ final class AlertsPageIT {
       page.route("**/api/v1/alerts/*/acknowledge", this::take);
       page.route("**/api/v1/alerting/silences", this::take);
       dashboardBrowser.signIn("/alerts").awaitLive();
+      assertThat(dashboardBrowser.find("#no-channels")).isVisible();
+      page.getByText("Alert settings").press("Enter");
 
       dashboardBrowser.fill("address", inbox.address().toString());
       dashboardBrowser.field("save").press("Enter");
@@ -84,6 +88,8 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.find("#tried")).containsText("Test notification delivered");
       assertThat(inbox.letters().getFirst().event().path("version").asText()).isEqualTo("4");
 
+      dashboardBrowser.open("/alerts").awaitLive();
+      assertThat(dashboardBrowser.find("#no-channels, #form")).hasCount(0);
       assertThat(dashboardBrowser.find("#alerts"))
           .containsText("The primary <b>orders-1</b> is lost");
       assertThat(dashboardBrowser.find("#alerts")).containsText("ann acknowledged this alert at");
@@ -112,6 +118,7 @@ final class AlertsPageIT {
       assertThat(sent.getLast())
           .contains("\"kinds\":[\"observer-lost\"],\"subjects\":[\"observer two\"]");
 
+      dashboardBrowser.open("/settings/alerts").awaitLive();
       dashboardBrowser.fill("address", inbox.address() + "/lead");
       dashboardBrowser.fill("name", "lead");
       dashboardBrowser.field("save").press("Enter");
@@ -161,7 +168,7 @@ final class AlertsPageIT {
         DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.PHONE)) {
       inbox.answerNext(500);
       inbox.answerNext(500);
-      dashboardBrowser.signIn("/alerts").awaitLive();
+      dashboardBrowser.signIn("/settings/alerts").awaitLive();
       dashboardBrowser.fill("address", inbox.address().toString());
       dashboardBrowser.field("save").press("Enter");
       system.orders().primary().orElseThrow().server().killHost();
@@ -169,7 +176,9 @@ final class AlertsPageIT {
       awaitThatItGoes(dashboardBrowser, "The receiver returned HTTP 500");
       awaitThatItGoes(dashboardBrowser, "No delivery errors");
       assertThat(inbox.letters()).hasSizeGreaterThan(2);
+      dashboardBrowser.open("/alerts").awaitLive();
       lookAfter(dashboardBrowser, "orders/failover");
+      dashboardBrowser.open("/settings/alerts").awaitLive();
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.press("delete");
       system.program().awaitHealthy();

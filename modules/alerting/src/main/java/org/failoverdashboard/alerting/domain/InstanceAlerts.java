@@ -98,7 +98,7 @@ final class InstanceAlerts {
               "delivery to a channel fails twice in a row; the other channels are notified",
               "a retry or a test succeeds, or no notification is pending",
               "Notifications to this channel are delayed and retried automatically."
-                  + " Check the error on the Alerts page, fix the channel and send a test.",
+                  + " Check the error in Alert settings, fix the channel and send a test.",
               seen ->
                   seen.channels().stream()
                       .filter(channel -> channel.failures() > 1)
