@@ -11,10 +11,10 @@ import jakarta.inject.Named;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -31,24 +31,29 @@ public class InventoryClusterPage {
   private static final String[] POLICY =
       Arrays.stream(PolicyField.values()).map(PolicyField::key).toArray(String[]::new);
 
-  @Inject private InventoryEditor editor;
+  @Inject private LiveClusterViews views;
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
   @Inject private SynchronousReplicationResource loseNothing;
   private String name = "";
   private List<NodeForm> nodes = List.of();
   private boolean paused;
+  private boolean synchronousManaged;
 
   @PostConstruct
   void begin() {
     name = InventoryPage.requestAttribute("subject");
-    find().ifPresent(this::show);
+    inventory.cluster(name).ifPresent(this::show);
   }
 
   private void show(VersionedForm<ClusterForm> versionedForm) {
     ClusterForm cluster = versionedForm.form();
     nodes = cluster.nodes() == null ? List.of() : cluster.nodes();
     paused = Boolean.TRUE.equals(cluster.paused());
+    synchronousManaged =
+        requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)
+            .or(Policy.DEFAULT)
+            .managesSynchronousStandbys();
     if (!FacesContext.getCurrentInstance().isPostback()) {
       fill(versionedForm);
     }
@@ -56,7 +61,10 @@ public class InventoryClusterPage {
 
   private void fill(VersionedForm<ClusterForm> versionedForm) {
     ClusterForm cluster = versionedForm.form();
-    form.fill(withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)));
+    PolicyForm policy =
+        withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY));
+    form.fill(policy);
+    form.fill(PolicyUnits.format(policy));
     form.fill(
         Map.of(
             "tags",
@@ -83,18 +91,21 @@ public class InventoryClusterPage {
     return shown;
   }
 
-  private Optional<VersionedForm<ClusterForm>> find() {
-    return editor.clusters().stream()
-        .filter(versionedForm -> name.equals(versionedForm.form().name()))
-        .findFirst();
-  }
-
   public String getName() {
     return name;
   }
 
   public String getSynchronousPreview() {
     return nodes.isEmpty() ? "" : loseNothing.previewSynchronous(name, null, null).summary();
+  }
+
+  public SynchronousStatus getSynchronousStatus() {
+    return SynchronousStatus.of(
+        synchronousManaged,
+        views.cluster(name).stream()
+            .flatMap(view -> view.nodes().stream())
+            .flatMap(node -> Stream.ofNullable(node.syncState()))
+            .toList());
   }
 
   public List<NodeForm> getNodes() {
@@ -109,13 +120,15 @@ public class InventoryClusterPage {
   /** Saves the policy, tags and failover manager. Fails if the cluster was changed meanwhile. */
   public void save() {
     inventory.save(
-        () -> new InventoryEdit.ReplaceCluster(name, form.version(), described()), false, here());
+        () -> new InventoryEdit.ReplaceCluster(name, form.version(), described()),
+        false,
+        here() + "?saved=true");
   }
 
   private ClusterForm described() {
     return new ClusterForm(
         name,
-        form.read(PolicyForm.class, POLICY),
+        form.read(PolicyForm.class, PolicyUnits.parsers(), POLICY),
         paused,
         tags(),
         requireNonNullElse(form.text("patroni"), ""),
@@ -148,7 +161,12 @@ public class InventoryClusterPage {
       String said =
           changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
       FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(said));
-      find().ifPresent(this::fill);
+      inventory
+          .cluster(name)
+          .ifPresent(restored -> {
+            show(restored);
+            fill(restored);
+          });
     });
   }
 

@@ -9,9 +9,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -181,26 +179,9 @@ public class InventoryDiscoverPage {
         one.password(),
         one.passwordReference(),
         one.region(),
-        pairs("regions"),
-        pairs("addresses"),
+        form.pairs("regions"),
+        form.pairs("addresses"),
         only);
-  }
-
-  /** Lines such as {@code billing-iad = us-east-1}; null when there is none. */
-  private @Nullable Map<String, String> pairs(String field) {
-    String text = form.text(field);
-    if (text == null) {
-      return null;
-    }
-    Map<String, String> pairs = new LinkedHashMap<>();
-    for (String line : text.lines().map(String::strip).filter(l -> !l.isEmpty()).toList()) {
-      int sign = line.indexOf('=');
-      if (sign < 1) {
-        throw new InvalidInputException(field, "must have lines such as node = value, was " + line);
-      }
-      pairs.put(line.substring(0, sign).strip(), line.substring(sign + 1).strip());
-    }
-    return pairs;
   }
 
   public boolean isFound() {

@@ -7,6 +7,7 @@ import jakarta.inject.Named;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
@@ -40,6 +41,18 @@ public class InventoryPage {
         .map(VersionedForm::form)
         .filter(cluster -> caller.visible().sees(String.valueOf(cluster.name())))
         .toList();
+  }
+
+  Optional<VersionedForm<ClusterForm>> cluster(String name) {
+    return editor.clusters().stream().filter(it -> name.equals(it.form().name())).findFirst();
+  }
+
+  /** Returns a query or form parameter, or an empty string. */
+  static String requestParameter(String name) {
+    return FacesContext.getCurrentInstance()
+        .getExternalContext()
+        .getRequestParameterMap()
+        .getOrDefault(name, "");
   }
 
   List<InventoryChange> edit(InventoryEdit edit, Options options) {

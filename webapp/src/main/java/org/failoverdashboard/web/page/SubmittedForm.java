@@ -9,10 +9,13 @@ import jakarta.faces.component.UIComponent;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
@@ -41,6 +44,7 @@ public class SubmittedForm {
       Set.of(
           "region_order",
           "grants",
+          "databases",
           "tags",
           "to",
           "channels",
@@ -98,18 +102,32 @@ public class SubmittedForm {
    * @throws InvalidInputException with every field that cannot be read
    */
   <T> T read(Class<T> type, String... names) {
+    return read(type, Map.of(), names);
+  }
+
+  /**
+   * Like {@link #read(Class, String...)}, for fields with their own syntax.
+   *
+   * @param parsers by field name; each throws {@link InvalidInputException} for invalid text
+   */
+  <T> T read(Class<T> type, Map<String, Function<String, Object>> parsers, String... names) {
     Map<String, Object> filled = new HashMap<>();
+    List<Violation> unreadable = new ArrayList<>();
     for (String name : names) {
       Object value = values.get(name);
       Object kept = value instanceof Boolean ? value : text(name);
-      if (kept != null) {
-        filled.put(name, LISTS.contains(name) ? list(kept.toString()) : kept);
+      if (kept == null) {
+        continue;
+      }
+      Function<String, Object> parser =
+          LISTS.contains(name) ? SubmittedForm::list : parsers.get(name);
+      try {
+        filled.put(name, parser == null ? kept : parser.apply(kept.toString()));
+      } catch (InvalidInputException invalid) {
+        unreadable.addAll(invalid.violations());
       }
     }
-    List<Violation> unreadable =
-        filled.entrySet().stream()
-            .flatMap(field -> unreadable(type, field.getKey(), field.getValue()).stream())
-            .toList();
+    filled.forEach((name, value) -> unreadable.addAll(unreadable(type, name, value)));
     InvalidInputException.throwIfAny(unreadable);
     return FIELDS.convertValue(filled, type);
   }
@@ -129,6 +147,32 @@ public class SubmittedForm {
 
   private static List<String> list(String text) {
     return Stream.of(text.split(",", -1)).map(String::strip).filter(s -> !s.isEmpty()).toList();
+  }
+
+  /** Lines such as {@code billing-iad = us-east-1}; null when there is none. */
+  @Nullable Map<String, String> pairs(String field) {
+    String text = text(field);
+    return text == null ? null : pairs(field, text);
+  }
+
+  static Map<String, String> pairs(String field, String text) {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    for (String line : text.lines().map(String::strip).filter(l -> !l.isEmpty()).toList()) {
+      int sign = line.indexOf('=');
+      if (sign < 1) {
+        throw new InvalidInputException(field, "must have lines such as node = value, was " + line);
+      }
+      pairs.put(line.substring(0, sign).strip(), line.substring(sign + 1).strip());
+    }
+    return pairs;
+  }
+
+  /** A rejected form never shows a secret again, so the next attempt would silently omit it. */
+  void askForSecretAgain(String field) {
+    FacesContext faces = FacesContext.getCurrentInstance();
+    if (!faces.getMessageList().isEmpty() && text(field) != null) {
+      addError(field, "was not saved; enter it again");
+    }
   }
 
   /** Checks that the permissions refer to existing clusters, and reports those that do not. */

@@ -32,7 +32,7 @@ final class BadInputIT extends BrowserTestBase {
           /inventory/clusters/orders      | silence_limit_ms | soon             | save   | number
           /inventory/clusters/orders      | max_loss_bytes   | -5               | save   | between
           /inventory/clusters/orders      | region_order     | nowhere-1        | save   | nowhere-1
-          /inventory/clusters/orders      | approval_minutes | 1441             | save   | 1440
+          /inventory/clusters/orders      | approval_minutes | 1441             | save   | and 1 d
           /inventory/clusters/orders      | objective_percent | 100             | save   | below 100
           /inventory/clusters/orders      | reason           | ''               | pause  | required
           /inventory/clusters/orders      | confirm          | order            | delete | must be orders

@@ -81,12 +81,20 @@ final class InventoryPagesIT extends BrowserTestBase {
   @Test
   void outOfRangePolicyValueShowsFieldError() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
+    page.locator("summary:has-text('Monitoring')").click();
+    dashboardBrowser.fill("max_loss_bytes", "30 s");
     dashboardBrowser.fill("probe_interval_ms", "-1");
     dashboardBrowser.press("save");
 
     assertThat(dashboardBrowser.message("probe_interval_ms")).isVisible();
+    assertThat(dashboardBrowser.message("probe_interval_ms"))
+        .containsText("between 10 ms and 1 min");
+    assertThat(dashboardBrowser.message("max_loss_bytes")).containsText("such as 16 GB");
+    assertThat(dashboardBrowser.field("max_loss_bytes")).hasValue("30 s");
+    dashboardBrowser.inspectEverywhere("policy-errors");
     dashboardBrowser.open("/inventory/clusters/catalog");
-    assertThat(dashboardBrowser.field("probe_interval_ms")).hasValue("250");
+    assertThat(dashboardBrowser.field("probe_interval_ms")).hasValue("250 ms");
+    assertThat(dashboardBrowser.field("slot_limit_bytes")).hasValue("16 GB");
   }
 
   @Test
@@ -94,17 +102,39 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
     String before = dashboardBrowser.field("cool_down_ms").inputValue();
     Page open = page.context().newPage();
-    open.navigate("/clusters/catalog");
+    open.navigate("/clusters/catalog/settings");
     Locator coolDown = open.locator("#policy [data-key=cool_down_ms]");
     assertThat(coolDown).isVisible();
 
-    dashboardBrowser.fill("cool_down_ms", "61000");
+    page.locator("summary:has-text('Safeguards')").click();
+    dashboardBrowser.fill("cool_down_ms", "61 s");
     dashboardBrowser.press("save");
     assertThat(coolDown).containsText("1 min 1 s");
 
+    page.locator("summary:has-text('Safeguards')").click();
     dashboardBrowser.fill("cool_down_ms", before);
     dashboardBrowser.press("save");
     assertThat(coolDown).not().containsText("1 min 1 s");
+  }
+
+  @Test
+  void synchronousReplicationIsOfferedOnlyWhileItIsOff() {
+    system.program().awaitHealthy();
+    dashboardBrowser.signIn("/inventory/clusters/orders");
+    assertThat(page.locator("#synchronous-status")).containsText("Enabled");
+    assertThat(page.locator("#form")).not().containsText("Enable synchronous replication");
+    dashboardBrowser.open("/inventory/clusters/catalog");
+    assertThat(dashboardBrowser.field("lose-nothing")).hasText("Enable synchronous replication");
+    dashboardBrowser.field("without_standby").selectOption("continue");
+    try {
+      dashboardBrowser.press("lose-nothing");
+      assertThat(page.locator("#synchronous-status")).containsText("is maintained automatically");
+      assertThat(dashboardBrowser.field("lose-nothing")).hasCount(0);
+      dashboardBrowser.inspectEverywhere("policy");
+    } finally {
+      dashboardBrowser.press("wait-no-more");
+      assertThat(dashboardBrowser.field("synchronous_goal")).hasValue("none");
+    }
   }
 
   @Test
@@ -237,9 +267,10 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(dashboardBrowser.field("automatic_failover")).not().isChecked();
     assertThat(page.locator("#readiness [data-check=automatic-failover-off]")).isVisible();
 
+    page.locator("summary:has-text('Safeguards')").click();
     dashboardBrowser.fill("cool_down_ms", "61000");
     dashboardBrowser.press("save");
-    assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61000");
+    assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61 s");
     dashboardBrowser.open("/inventory");
     Download export = page.waitForDownload(() -> page.getByText("Export").click());
     assertThat(export.suggestedFilename()).isEqualTo("inventory.yaml");

@@ -38,11 +38,12 @@ final class TagsIT extends BrowserTestBase {
   void tagFilterCombinesWithOthersAndIsKeptInUrl() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
     assertThat(dashboardBrowser.field("tags")).hasValue("team:shop, tier-2");
+    page.locator("summary:has-text('Safeguards')").click();
     dashboardBrowser.fill("cool_down_ms", "61000");
     dashboardBrowser.fill("tags", "tier-2, eu:1.0_x, team:shop");
     dashboardBrowser.press("save");
     assertThat(dashboardBrowser.field("tags")).hasValue("eu:1.0_x, team:shop, tier-2");
-    assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61000");
+    assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61 s");
 
     dashboardBrowser.open("/").awaitLive();
     page.evaluate("window.sameDocument = true");
