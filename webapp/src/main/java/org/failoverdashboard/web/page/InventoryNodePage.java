@@ -89,6 +89,7 @@ public class InventoryNodePage {
                 : new InventoryEdit.ReplaceNode(cluster, node, form.version(), read()),
         check,
         back());
+    form.askForSecretAgain("password");
   }
 
   public void delete() {
@@ -111,6 +112,10 @@ public class InventoryNodePage {
   }
 
   private NodeForm read() {
+    // A new password or reference replaces the stored password.
+    if (form.text("password") != null || form.text("password_reference") != null) {
+      form.getValues().remove("password_stored");
+    }
     return form.read(NodeForm.class, FIELDS);
   }
 
