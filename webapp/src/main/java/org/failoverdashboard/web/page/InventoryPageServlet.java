@@ -49,6 +49,7 @@ public class InventoryPageServlet extends HttpServlet {
       case "import 1" -> ResolvedPage.of("/inventory-import.xhtml", "");
       case "regions 2" -> region(parts.get(1));
       case "clusters 2" -> cluster(parts.get(1));
+      case "clusters 3" -> clusterForm(parts.get(1), parts.get(2));
       case "clusters 4" ->
           parts.get(2).equals("nodes") ? node(request, parts.get(1), parts.get(3)) : NOTHING;
       default -> NOTHING;
@@ -66,6 +67,14 @@ public class InventoryPageServlet extends HttpServlet {
       case "new" -> ResolvedPage.of("/inventory-new-cluster.xhtml", "");
       case "discover" -> ResolvedPage.of("/inventory-discover.xhtml", "");
       default -> pageResolver.cluster(name).at("/inventory-cluster.xhtml");
+    };
+  }
+
+  private ResolvedPage clusterForm(String cluster, String form) {
+    return switch (form) {
+      case "clients" -> pageResolver.cluster(cluster).at("/inventory-clients.xhtml");
+      case "standby" -> pageResolver.cluster(cluster).at("/inventory-standby.xhtml");
+      default -> NOTHING;
     };
   }
 

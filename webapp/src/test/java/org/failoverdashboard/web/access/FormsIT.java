@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,25 @@ final class FormsIT {
 
     admin.send(form().with("form:priority", Integer.toString(before)).pressed("save"));
     assertThat(priority()).isEqualTo(before);
+  }
+
+  @Test
+  void clusterAdminCannotDeclareServers() throws Exception {
+    String before = admin.rest("GET", "/clusters/catalog", "").body();
+    Visitor clusterAdmin = staff.employ("form.action", "admin:catalog");
+    for (String path : new String[] {"clients?edit=pooler", "clients?edit=dns", "standby"}) {
+      FacesForm form =
+          FacesForm.of(admin.page("/inventory/clusters/catalog/" + path).body())
+              .with("form:host", "127.0.0.1")
+              .with("form:port", Integer.toString(PortAllocator.shared().next()))
+              .with("form:user", "app")
+              .with("form:password", "app")
+              .with("form:databases", "app")
+              .pressed("save")
+              .pressed("add");
+      assertThat(clusterAdmin.send(form).body()).as(path).contains("Only an admin of the whole");
+    }
+    assertThat(admin.rest("GET", "/clusters/catalog", "").body()).isEqualTo(before);
   }
 
   @ParameterizedTest

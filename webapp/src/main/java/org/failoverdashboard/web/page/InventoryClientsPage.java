@@ -1,0 +1,188 @@
+package org.failoverdashboard.web.page;
+
+import static java.util.Objects.requireNonNullElse;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.context.FacesContext;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.DnsForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.PoolerForm;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backing bean of the PgBouncer and DNS forms. The parameter {@code edit} selects one form: {@code
+ * dns}, the address of a pooler, or {@code pooler} for a new one.
+ */
+@Named("clientsPage")
+@RequestScoped
+public class InventoryClientsPage {
+  private static final String[] POOLER_FIELDS = {
+    "host",
+    "port",
+    "user",
+    "databases",
+    "config_file",
+    "proxy",
+    "password",
+    "password_reference",
+    "password_stored"
+  };
+  private static final String[] DNS_FIELDS = {
+    "host",
+    "port",
+    "zone",
+    "primary",
+    "replicas",
+    "ttl",
+    "key_name",
+    "algorithm",
+    "addresses",
+    "secret",
+    "secret_reference",
+    "secret_stored"
+  };
+
+  @Inject private InventoryPage inventory;
+  @Inject private SubmittedForm form;
+  private String name = "";
+  private String selection = "";
+  private List<PoolerForm> poolers = List.of();
+  private @Nullable DnsForm dns;
+
+  @PostConstruct
+  void load() {
+    name = InventoryPage.requestAttribute("subject");
+    selection = InventoryPage.requestParameter("edit");
+    inventory
+        .cluster(name)
+        .ifPresent(stored -> {
+          poolers = requireNonNullElse(stored.form().poolers(), List.of());
+          dns = stored.form().dns();
+          if (!FacesContext.getCurrentInstance().isPostback()) {
+            form.fill(Map.of("version", stored.version()));
+            fill();
+          }
+        });
+  }
+
+  private void fill() {
+    if (!selection.equals("dns")) {
+      selectedPooler().ifPresent(form::fill);
+    } else if (dns != null) {
+      Map<String, String> addresses = requireNonNullElse(dns.addresses(), Map.of());
+      form.fill(dns);
+      form.getValues()
+          .put(
+              "addresses",
+              addresses.entrySet().stream()
+                  .map(it -> it.getKey() + " = " + it.getValue())
+                  .collect(Collectors.joining("\n")));
+    }
+  }
+
+  private Optional<PoolerForm> selectedPooler() {
+    return poolers.stream().filter(it -> selection.equals(it.host() + ":" + it.port())).findFirst();
+  }
+
+  public String getName() {
+    return name;
+  }
+
+  public String getSelection() {
+    return selection;
+  }
+
+  public List<PoolerForm> getPoolers() {
+    return poolers;
+  }
+
+  public @Nullable DnsForm getDns() {
+    return dns;
+  }
+
+  public boolean isExistingPooler() {
+    return selectedPooler().isPresent();
+  }
+
+  public boolean isPasswordStored() {
+    return selectedPooler().map(PoolerForm::passwordStored).orElse(false);
+  }
+
+  public boolean isSecretStored() {
+    return dns != null && Boolean.TRUE.equals(dns.secretStored());
+  }
+
+  public void savePooler() {
+    boolean remove = Boolean.parseBoolean(form.text("remove_password"));
+    form.getValues().put("password_stored", isPasswordStored() && !remove);
+    save(() -> {
+      PoolerForm pooler = form.read(PoolerForm.class, POOLER_FIELDS);
+      List<PoolerForm> changed = new ArrayList<>(poolers);
+      selectedPooler()
+          .ifPresentOrElse(
+              old -> changed.set(changed.indexOf(old), pooler), () -> changed.add(pooler));
+      return replace(changed, null);
+    });
+    form.askForSecretAgain("password");
+  }
+
+  public void removePooler() {
+    List<PoolerForm> remaining = new ArrayList<>(poolers);
+    selectedPooler().ifPresent(remaining::remove);
+    save(() -> replace(remaining, null));
+  }
+
+  public void saveDns() {
+    form.getValues().put("secret_stored", isSecretStored());
+    save(() ->
+        replace(
+            null,
+            form.read(
+                DnsForm.class,
+                Map.of("addresses", text -> SubmittedForm.pairs("addresses", text)),
+                DNS_FIELDS)));
+    form.askForSecretAgain("secret");
+  }
+
+  public void removeDns() {
+    // A form without any field removes the names.
+    save(() -> replace(null, form.read(DnsForm.class)));
+  }
+
+  private void save(Supplier<InventoryEdit> edit) {
+    inventory.save(edit, false, "/inventory/clusters/" + name + "/clients");
+  }
+
+  /** A null part stays unchanged. */
+  private InventoryEdit replace(@Nullable List<PoolerForm> newPoolers, @Nullable DnsForm newDns) {
+    ClusterForm stored =
+        inventory
+            .cluster(name)
+            .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."))
+            .form();
+    return new InventoryEdit.ReplaceCluster(
+        name,
+        form.version(),
+        new ClusterForm(
+            name,
+            stored.policy(),
+            stored.paused(),
+            stored.tags(),
+            null,
+            null,
+            newPoolers,
+            newDns,
+            null));
+  }
+}

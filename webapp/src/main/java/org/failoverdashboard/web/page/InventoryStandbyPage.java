@@ -1,0 +1,94 @@
+package org.failoverdashboard.web.page;
+
+import static java.util.Objects.requireNonNullElse;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.context.FacesContext;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.VersionedForm;
+import org.jspecify.annotations.Nullable;
+
+/** Backing bean of the guide that turns an empty host into a standby. */
+@Named("standbyPage")
+@RequestScoped
+public class InventoryStandbyPage {
+  @Inject private InventoryPage inventory;
+  @Inject private SubmittedForm form;
+  private String cluster = "";
+  private String manager = "";
+  private List<NodeForm> nodes = List.of();
+
+  @PostConstruct
+  void load() {
+    cluster = InventoryPage.requestAttribute("subject");
+    inventory
+        .cluster(cluster)
+        .map(VersionedForm::form)
+        .ifPresent(stored -> {
+          nodes = requireNonNullElse(stored.nodes(), List.of());
+          if (stored.patroni() != null) {
+            manager = "Patroni";
+          } else if (stored.cloudnativepg() != null) {
+            manager = "CloudNativePG";
+          }
+        });
+    if (!FacesContext.getCurrentInstance().isPostback()) {
+      primary().ifPresent(form::fill);
+      form.fill(
+          Map.of("name", unusedName(), "host", "", "replication_host", "", "replication_port", ""));
+    }
+  }
+
+  private Optional<NodeForm> primary() {
+    return nodes.stream().filter(node -> "primary".equals(node.role())).findFirst();
+  }
+
+  private String unusedName() {
+    return IntStream.iterate(nodes.size() + 1, number -> number + 1)
+        .mapToObj(number -> cluster + "-" + number)
+        .filter(name -> nodes.stream().noneMatch(node -> name.equals(node.name())))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  public String getCluster() {
+    return cluster;
+  }
+
+  public String getPrimaryName() {
+    return primary().map(NodeForm::name).orElse("");
+  }
+
+  /** Returns the other failover manager, which creates standbys itself; empty without one. */
+  public String getManager() {
+    return manager;
+  }
+
+  /** Returns the standby that the URL names after it was added. */
+  public @Nullable NodeForm getAdded() {
+    String name = InventoryPage.requestParameter("node");
+    return nodes.stream()
+        .filter(node -> name.equals(node.name()) && !"primary".equals(node.role()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Skips the connection test, because no server runs on the host before the rebuild. */
+  public void add() {
+    inventory.save(
+        () ->
+            new InventoryEdit.CreateNode(
+                cluster, form.read(NodeForm.class, InventoryNodePage.FIELDS)),
+        false,
+        "/inventory/clusters/" + cluster + "/standby?node=" + form.text("name"));
+    form.askForSecretAgain("password");
+  }
+}
