@@ -1,6 +1,6 @@
-// Fetches the outcome of incidents that dropped out of the live state while the page showed them as active.
+// Fetches the outcome of incidents that dropped out of the live state while the page showed them as open.
 
-import { running } from "./incidents.js";
+import { isOpen } from "./incidents.js";
 
 /** Retry delay after a failed request. */
 const AGAIN_MS = 5_000;
@@ -29,7 +29,7 @@ export class Gone {
     const told = new Set(live.map(({ id }) => id));
     for (const incident of shown) {
       if (told.has(incident.id)) this.#asked.delete(incident.id);
-      else if (running(incident) && !this.#asked.has(incident.id)) this.#about(incident.id);
+      else if (isOpen(incident) && !this.#asked.has(incident.id)) this.#about(incident.id);
     }
   }
 

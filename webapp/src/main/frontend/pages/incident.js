@@ -5,14 +5,15 @@ import { h, place, show } from "../lib/dom.js";
 import { duration, millis, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { headline, rpo, running } from "../lib/incidents.js";
+import { headline, kindLabel, rpo, running } from "../lib/incidents.js";
 import { ask, clusterPath, subject } from "../lib/links.js";
-import { clusterLook, incidentLook } from "../lib/words.js";
+import { clusterLook, incidentLooks } from "../lib/words.js";
 import { acts, choices, hands } from "../parts/banners.js";
 import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
 import { feed } from "../parts/feed.js";
 import { gantt } from "../parts/gantt.js";
+import { lossReview } from "../parts/loss-review.js";
 import { lostTransactions } from "../parts/lost-transactions.js";
 import { Past } from "../parts/past.js";
 import { Player } from "../parts/player.js";
@@ -42,10 +43,12 @@ function draw(state, now) {
   play(incident);
   const lasting = (incident.ended_at ? Date.parse(incident.ended_at) : now) - Date.parse(incident.started_at);
   show(place("headline"), headline(incident, state.clusters));
-  show(place("badges"), badge(incidentLook(incident, now)));
-  show(place("when"), h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · started ", time(incident.started_at, now, true), incident.ended_at && [" · ended ", time(incident.ended_at, now, true)]);
+  show(place("badges"), incidentLooks(incident, now).map((look) => badge(look)));
+  show(place("when"), h("b", { "data-key": "kind" }, kindLabel(incident)), " · ", h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · started ", time(incident.started_at, now, true), incident.ended_at && [" · ended ", time(incident.ended_at, now, true)]);
   show(place("acts"), acts(incident, state, now), hands(incident));
-  present(running(incident) && state.clusters.find(({ name }) => name === incident.cluster), now);
+  lossReview(incident, now);
+  protection(incident);
+  present((running(incident) || incident.awaiting_protection) && state.clusters.find(({ name }) => name === incident.cluster), now);
   show(place("figures"), figures(incident, lasting));
   show(place("phases"), gantt(incident, running(incident) ? lasting : 0, now));
   const events = past.merged(state.events);
@@ -53,6 +56,14 @@ function draw(state, now) {
   commands(events.filter((event) => event.incident === id), now);
   show(place("decisions"), decisions(events.filter((event) => event.incident === id), now, past.missing));
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);
+}
+
+/** Explains why an ended incident is still open. */
+function protection(incident) {
+  place("protection").hidden = running(incident) || !incident.awaiting_protection;
+  show(place("protection"),
+    `This incident stays open until ${incident.old_primary || "the former primary"} has rejoined or is removed, the other standbys stream, and no fault blocks a failover. `,
+    h("a", { href: clusterPath(incident.cluster) }, "See the cause and the next action"), ".");
 }
 
 /** Renders the current cluster status and its actions. */

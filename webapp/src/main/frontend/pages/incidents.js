@@ -1,13 +1,13 @@
-// Incident list: active incidents first, then newest first.
+// Incident list: open incidents first, then newest first.
 
 import { soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
 import { calendar, duration, millis, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { rpo, running, urgentFirst } from "../lib/incidents.js";
+import { isOpen, kindLabel, rpo, urgentFirst } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath } from "../lib/links.js";
-import { incidentLook } from "../lib/words.js";
+import { incidentLook, incidentLooks } from "../lib/words.js";
 import { load as loadReliability, row as reliabilityRow } from "../parts/reliability.js";
 
 const known = new Map();
@@ -24,7 +24,7 @@ function draw(state, now) {
   gone.look(known.values(), state.incidents);
   // An incident of a deleted cluster may have no end time, but is no longer in the live state.
   const live = new Set(state.incidents.map(({ id }) => id));
-  const all = urgentFirst(known.values(), now, (incident) => running(incident) && live.has(incident.id));
+  const all = urgentFirst(known.values(), now, (incident) => isOpen(incident) && live.has(incident.id));
   const today = calendar(now);
   place("list-table").hidden = all.length === 0;
   showList(place("list"), all, ({ id }) => id, (incident) => [incident, today, incidentLook(incident, now).word], (incident) => row(incident, now));
@@ -40,9 +40,10 @@ function rest(all) {
 const row = (incident, now) =>
   h(
     "tr",
-    { "data-incident": incident.state, "data-id": incident.id, class: incident.ended_at === null ? "row-failed" : null },
+    { "data-incident": incident.state, "data-id": incident.id, class: isOpen(incident) ? `row-${incidentLook(incident, now).tone}` : null },
     h("th", { scope: "row" }, h("a", { href: incidentPath(incident.id) }, time(incident.started_at, now))),
-    h("td", { "data-label": "State" }, badge(incidentLook(incident, now))),
+    h("td", { "data-label": "Kind" }, kindLabel(incident)),
+    h("td", { "data-label": "State" }, h("span", { class: "badges incident-states" }, incidentLooks(incident, now).map((look) => badge(look)))),
     h("td", { "data-label": "Cluster" }, h("a", { href: clusterPath(incident.cluster) }, incident.cluster)),
     h("td", { "data-label": "Primary", "data-wide": true }, change(incident)),
     h("td", { class: "number", "data-label": "RTO" }, millis(incident.rto_ms)),

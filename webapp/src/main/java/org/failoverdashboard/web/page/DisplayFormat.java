@@ -83,6 +83,27 @@ public class DisplayFormat {
     return lost == null && incident.newPrimary() != null ? "unknown" : bytes(lost);
   }
 
+  /** Names an incident's kind, as the live pages do. */
+  public String kind(Incident incident) {
+    return switch (incident.kind()) {
+      case FAILOVER -> incident.newPrimary() == null ? "Primary unavailable" : "Failover";
+      case STALL -> "Write stall";
+      case SWITCHOVER, DRILL -> constant(incident.kind());
+    };
+  }
+
+  /** Returns an incident's state, or what keeps it open after its end. */
+  public String state(Incident incident) {
+    if (incident.endedAt() == null || !incident.open()) {
+      return constant(incident.state());
+    }
+    if (!incident.lossUnreviewed()) {
+      return "Open: not protected yet";
+    }
+    return "Open: data loss not reviewed"
+        + (incident.awaitingProtection() ? ", not protected yet" : "");
+  }
+
   /** Returns an incident's headline. It says "Failover" only if the primary changed. */
   public String headline(Incident incident) {
     String from = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();

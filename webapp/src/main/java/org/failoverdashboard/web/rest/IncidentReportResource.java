@@ -82,6 +82,13 @@ public class IncidentReportResource {
    */
   public record NoteForm(@Nullable String text) {}
 
+  /**
+   * The request to mark data loss as reviewed.
+   *
+   * @param note required: what was lost and what was done about it
+   */
+  public record LossReviewForm(@Nullable String note) {}
+
   @Inject private IncidentReportService reports;
   @Inject private IncidentNoteService notes;
   @Inject private Caller caller;
@@ -115,6 +122,17 @@ public class IncidentReportResource {
   @APIResponse(responseCode = "204", description = "Acknowledged")
   public void take(@PathParam("id") String id) {
     notes.acknowledge(incident(id), caller.actor());
+  }
+
+  @POST
+  @Path("{id}/loss-review")
+  @Operation(
+      summary = "Mark the data loss of an incident as reviewed",
+      description =
+          "Records the caller and the note, and clears loss_unreviewed. A review is final.")
+  @APIResponse(responseCode = "204", description = "Reviewed")
+  public void reviewLoss(@PathParam("id") String id, @Nullable LossReviewForm form) {
+    notes.reviewLoss(incident(id), required(form).note(), caller.actor());
   }
 
   @POST

@@ -5,5 +5,6 @@ abstract class BrowserFaultTestBase extends BrowserTestBase {
   @Override
   void tidyUp() {
     system.program().awaitHealthy();
+    system.reviewLosses();
   }
 }

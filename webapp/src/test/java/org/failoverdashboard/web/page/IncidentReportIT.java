@@ -10,6 +10,9 @@ import com.microsoft.playwright.options.Media;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,83 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     dashboardBrowser.screenshot("incident-report-print");
     assertThat(dashboardBrowser.errors()).isEmpty();
     assertRest(id);
+  }
+
+  @Test
+  void asynchronousFailoverStaysOpenUntilRejoinAndLossReview() {
+    system.program().awaitHealthy();
+    LabNode former = system.catalog().primary().orElseThrow();
+    // The former primary cannot rejoin while the other node's replication port is unreachable.
+    FaultProxy replication = RunningSystem.standbyOf(system.catalog()).replicationProxy();
+    Locator badges = dashboardBrowser.find("#badges");
+    String id;
+    replication.fault(LinkFault.CUT);
+    try {
+      former.server().killHost();
+      system.until(
+          "an unreviewed loss",
+          () -> system.endedIncident(former).path("loss_unreviewed").asBoolean());
+      id = system.endedIncident(former).path("id").asText();
+      dashboardBrowser.signIn("/incidents").awaitLive();
+      assertThat(dashboardBrowser.find("#list [data-id='" + id + "']"))
+          .containsText(Pattern.compile("Failover.*Review data loss.*Not protected yet"));
+      inspect("incidents-open");
+      dashboardBrowser.open("/incidents/" + id + "/report");
+      assertThat(dashboardBrowser.find(".facts [data-key=kind]")).hasText("Failover");
+      assertThat(dashboardBrowser.find(".facts [data-key=state]"))
+          .hasText("Open: data loss not reviewed, not protected yet");
+      dashboardBrowser.open("/incidents/" + id + "#loss-review").awaitLive();
+      assertThat(dashboardBrowser.find("#protection")).isVisible();
+      inspect("incident-open");
+    } finally {
+      replication.heal();
+    }
+    system.until("protection", () -> !badges.innerText().contains("Not protected yet"));
+    assertThat(former.streamsFrom(system.catalog().primary().orElseThrow())).isTrue();
+    assertThat(badges).hasText("Review data loss");
+    system.until("the loss alert", this::hasLossAlert);
+
+    review(" ");
+    assertThat(dashboardBrowser.find("#loss-review-error")).containsText("note is required");
+    dashboardBrowser.screenshot("incident-review-error");
+    String note = "Restored <b>12</b> orders";
+    review(note);
+    assertThat(badges).hasText("Loss reviewed");
+    assertThat(dashboardBrowser.find("#loss-review")).containsText(note + "Reviewed by admin");
+    assertThat(dashboardBrowser.find("#loss-review-form")).isHidden();
+    dashboardBrowser.screenshot("incident-reviewed");
+    dashboardBrowser.open("/incidents/" + id + "/report");
+    assertThat(dashboardBrowser.find("#loss-review")).containsText(note);
+    assertThat(
+            system
+                .program()
+                .client()
+                .get("/api/v1/audit?actor=admin&object=catalog")
+                .findValuesAsText("reason"))
+        .containsOnlyOnce(note);
+    system.until("the end of the loss alert", () -> !hasLossAlert());
+  }
+
+  private void review(String note) {
+    dashboardBrowser.find("#loss-review-note").fill(note);
+    dashboardBrowser.find("#loss-review-form button").click();
+  }
+
+  private boolean hasLossAlert() {
+    return system
+        .program()
+        .client()
+        .get("/api/v1/alerts")
+        .path("open")
+        .findValuesAsText("kind")
+        .contains("loss-unreviewed");
+  }
+
+  private void inspect(String name) {
+    page.setViewportSize(390, 844);
+    dashboardBrowser.inspect(name + "-390");
+    page.setViewportSize(1440, 900);
+    dashboardBrowser.inspect(name + "-1440");
   }
 
   private void assertRest(String id) {

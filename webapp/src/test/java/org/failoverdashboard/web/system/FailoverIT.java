@@ -43,6 +43,10 @@ final class FailoverIT {
           .containsSubsequence("SUSPECTED", "CONFIRMED", "PROMOTED", "WRITABLE");
       assertThat(phases(incident)).contains("PUBLISHED", "STREAMING_AGAIN");
       assertThat(incident.path("rto_ms").isNumber()).isTrue();
+      assertThat(incident.required("loss_unreviewed").asBoolean()).isFalse();
+      system.until(
+          "protection",
+          () -> !system.endedIncident(killed).required("awaiting_protection").asBoolean());
     }
   }
 

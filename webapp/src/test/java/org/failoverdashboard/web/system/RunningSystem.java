@@ -157,6 +157,17 @@ public final class RunningSystem {
                 .findFirst());
   }
 
+  /** Reviews all data loss, so that its banners and alerts do not affect later tests. */
+  public void reviewLosses() {
+    DashboardClient client = program.client();
+    for (JsonNode incident : client.get("/api/v1/incidents?limit=100").path("items")) {
+      if (incident.path("loss_unreviewed").asBoolean()) {
+        String path = "/api/v1/incidents/" + incident.path("id").asText() + "/loss-review";
+        client.send("POST", path, "{\"note\": \"Caused by a test\"}");
+      }
+    }
+  }
+
   /** Waits until the newest incident in which that node was the primary has ended. */
   public JsonNode endedIncident(LabNode old) {
     return await(

@@ -23,6 +23,7 @@ public final class RunningSystemReset implements AfterAllCallback {
                     "/api/v1/inventory/import?dry_run=false&prune=true", system.initialInventory());
           }
           system.program().awaitHealthy();
+          system.reviewLosses();
           assertThat(inventory.lines())
               .as("the inventory after " + context.getDisplayName())
               .containsExactlyInAnyOrderElementsOf(system.initialInventory().lines().toList());

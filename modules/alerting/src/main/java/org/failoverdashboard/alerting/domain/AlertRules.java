@@ -55,6 +55,7 @@ public final class AlertRules {
   public static final List<AlertRule> ROWS =
       Stream.of(
               IncidentAlerts.ROWS,
+              DataLossAlerts.ROWS,
               PrimaryAlerts.ROWS,
               StandbyAlerts.ROWS,
               RegionAlerts.ROWS,

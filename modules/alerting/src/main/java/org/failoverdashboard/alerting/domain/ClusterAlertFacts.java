@@ -24,13 +24,26 @@ import org.jspecify.annotations.Nullable;
  * @param incidents open and recently ended incidents
  * @param usual the primary's baseline latency for this hour; null if unknown
  * @param commit the commit latency of the last write probe; null if unknown
+ * @param unreviewedLosses incidents of any age that await a loss review, newest first
  */
 public record ClusterAlertFacts(
     ClusterView view,
     @Nullable Readiness readiness,
     List<Incident> incidents,
     @Nullable LatencyBaseline usual,
-    @Nullable Duration commit) {
+    @Nullable Duration commit,
+    List<Incident> unreviewedLosses) {
+
+  /** Creates the state of a cluster without unreviewed data loss. */
+  public ClusterAlertFacts(
+      ClusterView view,
+      @Nullable Readiness readiness,
+      List<Incident> incidents,
+      @Nullable LatencyBaseline usual,
+      @Nullable Duration commit) {
+    this(view, readiness, incidents, usual, commit, List.of());
+  }
+
   /** Creates the state without latency data. */
   public ClusterAlertFacts(
       ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
@@ -39,6 +52,7 @@ public record ClusterAlertFacts(
 
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);
+    unreviewedLosses = List.copyOf(unreviewedLosses);
   }
 
   Diagnosis.Kind diagnosis() {

@@ -11,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
 import org.failoverdashboard.alerting.domain.AlertEvaluator;
@@ -53,8 +52,6 @@ public class AlertMonitor {
 
   /** A failover can start and finish between two evaluations. */
   private static final Duration LATELY = Duration.ofSeconds(20);
-
-  private static final int RECENT = 500;
 
   private LiveClusterViews live;
   private MonitoringService monitors;
@@ -165,9 +162,13 @@ public class AlertMonitor {
   AlertFacts collectFacts(List<RunningInstance> all) {
     Map<NodeId, LatencyBaseline> usual = usual();
     Instant since = time.now().minus(LATELY);
+    List<Incident> incidents = incidentService.recent(Integer.MAX_VALUE);
+    Map<String, List<Incident>> unreviewedLosses =
+        incidents.stream()
+            .filter(Incident::lossUnreviewed)
+            .collect(Collectors.groupingBy(Incident::cluster));
     Map<String, List<Incident>> byCluster =
-        Stream.concat(incidentService.running().stream(), incidentService.recent(RECENT).stream())
-            .distinct()
+        incidents.stream()
             .filter(incident -> incident.endedAt() == null || incident.endedAt().isAfter(since))
             .collect(Collectors.groupingBy(Incident::cluster));
     return new AlertFacts(
@@ -181,7 +182,8 @@ public class AlertMonitor {
                         ? List.of()
                         : byCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : usual.get(view.primary()),
-                    monitors.commitTime(view.id(), time.nanoTime()).orElse(null)))
+                    monitors.commitTime(view.id(), time.nanoTime()).orElse(null),
+                    unreviewedLosses.getOrDefault(view.name(), List.of())))
             .toList(),
         all,
         circuitBreaker.state().storm(),

@@ -153,6 +153,8 @@ public final class PrimaryReconciler {
   private boolean adopt(DecisionSnapshot snapshot, Decision decision, Actor by, long token) {
     Cluster adopting = snapshot.observations().cluster();
     Node primary = adopting.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    boolean replacesPrimary =
+        adopting.primary() != null && !primary.id().equals(adopting.primary());
     try {
       supervisorContext.records().adopt(adopting, primary.id(), token);
       supervisorContext
@@ -163,7 +165,15 @@ public final class PrimaryReconciler {
               by,
               state.incidentId(),
               decision.reason(),
-              Map.of("rule", decision.rule(), "term", adopting.term() + 1, "node", primary.name()));
+              Map.of(
+                  "rule",
+                  decision.rule(),
+                  "term",
+                  adopting.term() + 1,
+                  "node",
+                  primary.name(),
+                  "awaits_protection",
+                  replacesPrimary));
       return true;
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record the new primary", error);

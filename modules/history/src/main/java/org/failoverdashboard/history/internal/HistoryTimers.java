@@ -12,16 +12,21 @@ import jakarta.ejb.TimerConfig;
 import jakarta.ejb.TimerService;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.history.domain.charts.NodeSampler;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
+import org.failoverdashboard.history.internal.incidents.ProtectionTracker;
 import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
@@ -30,8 +35,8 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 
 /**
- * Runs the periodic sampling, rollup and retention tasks. Each instance has its own non-persistent
- * timers.
+ * Runs the periodic sampling, protection, rollup and retention tasks. Each instance has its own
+ * non-persistent timers.
  */
 @Singleton
 @Startup
@@ -42,6 +47,7 @@ public class HistoryTimers {
 
   enum HistoryTask {
     SAMPLE(Duration.ofSeconds(1)),
+    CHECK_PROTECTION(Duration.ofSeconds(1)),
     ROLL_UP(Duration.ofSeconds(10)),
     /** How far the read replica is behind. */
     ASK_REPLICA(Duration.ofSeconds(1)),
@@ -70,6 +76,9 @@ public class HistoryTimers {
   @Inject private EventRetention retention;
   @Inject private ReplicaRoutingDataSource replica;
   @Inject private ControlDatabase database;
+  @Inject private ProtectionTracker protection;
+  @Inject private InstanceRegistry instances;
+  @Inject private Event<DomainEvent> events;
   @Inject private Time time;
 
   @Resource private TimerService timers;
@@ -103,12 +112,20 @@ public class HistoryTimers {
                   nanos));
           views.catchUp();
         }
+        case CHECK_PROTECTION -> checkProtection();
         case ROLL_UP -> rollUp();
         case ASK_REPLICA -> replica.check();
         case KEEP -> keep();
       }
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.WARNING, "History task {0} failed and will be retried: {1}", historyTask, e);
+    }
+  }
+
+  private void checkProtection() throws SQLException {
+    if (database.migrated()
+        && instances.all().stream().anyMatch(instance -> instance.here() && instance.leads())) {
+      protection.check(Actor.observer(monitors.instanceName()), events::fire);
     }
   }
 

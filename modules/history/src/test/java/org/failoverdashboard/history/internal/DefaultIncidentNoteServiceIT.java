@@ -3,28 +3,36 @@ package org.failoverdashboard.history.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Proxy;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteService;
+import org.failoverdashboard.history.internal.incidents.ProtectionTracker;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
 import org.junit.jupiter.api.Test;
 
@@ -52,14 +60,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
     try (TestObserver observer = new TestObserver(control, 1_000);
         ExecutorService people = Executors.newVirtualThreadPerTaskExecutor()) {
       observer.record(events.phase(incident, IncidentPhase.SUSPECTED, 0, Map.of()));
-      DefaultIncidentNoteService notes =
-          new DefaultIncidentNoteService(
-              observer.incidentService,
-              id -> reader.ofIncident(id).stream().map(StoredEvent::recorded).toList(),
-              observer::record,
-              appender,
-              new UuidV7(TIME, new SecureRandom()),
-              TIME);
+      DefaultIncidentNoteService notes = notes(observer);
       UUID fibre =
           notes.addFollowUp(incident, new FollowUpForm("Order", null, null), Actor.person("ann"));
       observer.awaitWritten();
@@ -75,6 +76,72 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
         .extracting(StoredEvent::content)
         .extracting(EventContent::type)
         .containsOnlyOnce(NoteEvents.DONE);
+  }
+
+  @Test
+  void oldIncidentOfDeletedClusterStaysLiveAcrossRestartsUntilReviewed() throws Exception {
+    UUID id = events.nextId();
+    append(
+        events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of()),
+        events.phase(
+            id, IncidentPhase.PROMOTED, 5, Map.of("node", "us", "awaits_protection", true)),
+        events.phase(id, IncidentPhase.STREAMING_AGAIN, 9, Map.of()));
+    append(
+        Stream.generate(events::nextId)
+            .limit(250)
+            .flatMap(newer ->
+                Stream.of(
+                    events.phase(newer, IncidentPhase.SUSPECTED, 0, Map.of()),
+                    events.phase(newer, IncidentPhase.RECOVERED, 1, Map.of())))
+            .toArray(DomainEvent[]::new));
+
+    try (TestObserver instance = new TestObserver(control, 1_000)) {
+      TestObserver.await(() -> !instance.recent.openIncidents().isEmpty());
+      assertThat(instance.recent.openIncidents())
+          .singleElement()
+          .matches(Incident::awaitingProtection);
+      new ProtectionTracker(
+              instance.recent,
+              empty(LiveClusterViews.class),
+              empty(ReadinessService.class),
+              control.dataSource(),
+              events::nextId,
+              TIME)
+          .check(Actor.observer("test"), instance::record);
+      instance.awaitWritten();
+    }
+    try (TestObserver instance = new TestObserver(control, 1_000)) {
+      TestObserver.await(() -> !instance.recent.openIncidents().isEmpty());
+      assertThat(instance.recent.openIncidents())
+          .singleElement()
+          .matches(incident -> incident.lossUnreviewed() && !incident.awaitingProtection());
+      notes(instance).reviewLoss(id, "Restored", Actor.person("ann"));
+      assertThat(instance.recent.openIncidents()).isEmpty();
+
+      assertThatThrownBy(() -> notes(instance).reviewLoss(id, "Again", Actor.person("bob")))
+          .hasMessageContaining("already reviewed by ann");
+      UUID lossless = instance.incidentService.recent(1).getFirst().id();
+      assertThatThrownBy(() -> notes(instance).reviewLoss(lossless, "Checked", Actor.person("bob")))
+          .hasMessageContaining("no data loss to review");
+    }
+    assertThat(reader.ofOpenIncidents(10)).isEmpty();
+  }
+
+  /** Returns a service that knows no cluster. */
+  private static <T> T empty(Class<T> service) {
+    return service.cast(
+        Proxy.newProxyInstance(
+            service.getClassLoader(), new Class<?>[] {service}, (_, _, _) -> Optional.empty()));
+  }
+
+  private DefaultIncidentNoteService notes(TestObserver observer) {
+    return new DefaultIncidentNoteService(
+        observer.incidentService,
+        id -> reader.ofIncident(id).stream().map(StoredEvent::recorded).toList(),
+        observer::record,
+        appender,
+        new UuidV7(TIME, new SecureRandom()),
+        TIME);
   }
 
   private static boolean ends(

@@ -43,6 +43,7 @@ final class TestObserver implements AutoCloseable {
   private static final Time TIME = new SystemTime();
 
   final List<RecordedEvent> told = Collections.synchronizedList(new ArrayList<>());
+  final RecentHistory recent = new RecentHistory(new Ear());
   final EventLog log;
   final IncidentService incidentService;
   final EventBacklog recording;
@@ -57,7 +58,6 @@ final class TestObserver implements AutoCloseable {
 
   TestObserver(HistoryDatabase control, int bound, EventJournal journal) {
     EventReader reader = new EventReader(control.dataSource());
-    RecentHistory recent = new RecentHistory(new Ear());
     EventQueue queue = new EventQueue(bound);
     writer =
         new EventWriter(

@@ -72,7 +72,7 @@ public record DashboardState(
         handsOff.stream().filter(one -> visibleClusters.sees(one.cluster())).toList());
   }
 
-  /** This picture with so many events and incidents at most, and all that have not ended. */
+  /** This picture with so many events and incidents at most, and all open incidents. */
   DashboardState newest(int mostIncidents, int mostEvents) {
     return new DashboardState(
         observer,
@@ -80,7 +80,7 @@ public record DashboardState(
         clusters,
         regions,
         IntStream.range(0, incidents.size())
-            .filter(at -> at < mostIncidents || incidents.get(at).endedAt() == null)
+            .filter(at -> at < mostIncidents || incidents.get(at).open())
             .mapToObj(incidents::get)
             .toList(),
         events.stream().limit(mostEvents).toList(),

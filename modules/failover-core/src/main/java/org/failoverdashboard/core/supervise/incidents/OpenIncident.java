@@ -293,6 +293,7 @@ public final class OpenIncident {
       payload.put("node", node.name());
       payload.put("timeline", promoted.timeline());
       payload.put("lsn", promoted.position().toString());
+      payload.put("awaits_protection", true);
       if (loss != null) {
         // Do not report zero bytes if a loss cannot be ruled out.
         if (loss.bytes() > 0 || (!loss.isAtRisk() && loss.exempt().isEmpty())) {

@@ -39,6 +39,7 @@ class SupervisorIncidentEventsTest {
         .containsEntry("node", "beta")
         .containsEntry("timeline", 2)
         .containsEntry("loss_excluded", true)
+        .containsEntry("awaits_protection", true)
         .containsEntry("loss_bytes", 0L);
     assertThat(only("incident.published").payload()).containsEntry("term", 8L);
     DomainEvent again = only("incident.streaming_again");

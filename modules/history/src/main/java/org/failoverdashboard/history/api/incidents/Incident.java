@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An incident, from the first suspected failure or operator request until every standby streams
- * again.
+ * again. It stays open after that end while it awaits protection or a loss review.
  *
  * @param startedAt when the primary became unusable or the switchover began
- * @param endedAt null while open
+ * @param endedAt null while running
  * @param oldPrimary null if there was no primary
  * @param newPrimary null before a promotion
  * @param rtoMs write downtime, from the first suspicion or the blocking of writes to the first
@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param actsAt when a blocked failover will start automatically, if it will
  * @param holder the assignee, if any
  * @param region the region of the failed primary, if recorded
+ * @param awaitingProtection whether the primary changed and the cluster is not protected again yet
+ * @param lossUnreviewed whether acknowledged commits may be lost and no user has reviewed that
+ * @param lossReview null until a user has reviewed the loss
  */
 public record Incident(
     UUID id,
@@ -41,7 +44,48 @@ public record Incident(
     @Nullable Boolean lossExcluded,
     @Nullable Instant actsAt,
     @Nullable Assignee holder,
-    @Nullable String region) {
+    @Nullable String region,
+    boolean awaitingProtection,
+    boolean lossUnreviewed,
+    @Nullable LossReview lossReview) {
+
+  /** Creates an incident that awaits neither protection nor a loss review. */
+  public Incident(
+      UUID id,
+      String cluster,
+      Kind kind,
+      State state,
+      Instant startedAt,
+      @Nullable Instant endedAt,
+      @Nullable String oldPrimary,
+      @Nullable String newPrimary,
+      @Nullable Long rtoMs,
+      @Nullable Long rpoBytes,
+      List<Phase> phases,
+      @Nullable Boolean lossExcluded,
+      @Nullable Instant actsAt,
+      @Nullable Assignee holder,
+      @Nullable String region) {
+    this(
+        id,
+        cluster,
+        kind,
+        state,
+        startedAt,
+        endedAt,
+        oldPrimary,
+        newPrimary,
+        rtoMs,
+        rpoBytes,
+        phases,
+        lossExcluded,
+        actsAt,
+        holder,
+        region,
+        false,
+        false,
+        null);
+  }
 
   /** Creates an incident without the optional details. */
   public Incident(
@@ -76,6 +120,9 @@ public record Incident(
 
   /** The user who acknowledged the incident. */
   public record Assignee(Actor by, Instant since) {}
+
+  /** A user's conclusion about the incident's data loss. */
+  public record LossReview(Actor by, Instant at, String note) {}
 
   public enum Kind {
     /** The primary was lost. */
@@ -116,5 +163,10 @@ public record Incident(
   /** When it first came to that phase; empty until then. */
   public Optional<Instant> reached(IncidentPhase phase) {
     return phases.stream().filter(it -> it.phase() == phase).map(Phase::at).findFirst();
+  }
+
+  /** Returns whether the incident is running, or awaits protection or a loss review. */
+  public boolean open() {
+    return endedAt == null || awaitingProtection || lossUnreviewed;
   }
 }

@@ -40,4 +40,11 @@ public interface IncidentNoteService {
    * @throws InvalidInputException if the follow-up is not open or the text is missing
    */
   void completeFollowUp(UUID incident, UUID followUp, @Nullable String how, Actor by);
+
+  /**
+   * Records that the actor has reviewed the incident's data loss.
+   *
+   * @throws InvalidInputException if the note is missing or too long, or no review is due
+   */
+  void reviewLoss(UUID incident, @Nullable String note, Actor by);
 }

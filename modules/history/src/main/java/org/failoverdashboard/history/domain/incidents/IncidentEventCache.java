@@ -29,14 +29,14 @@ public final class IncidentEventCache {
   private final int capacity;
   private final int mostOpen;
 
-  /** Those that have not ended. */
+  /** See {@link Incident#open}. */
   private final Set<UUID> open = new HashSet<>();
 
   private final TreeMap<UUID, Map<UUID, DomainEvent>> newestFirst = new TreeMap<>(NEWEST_FIRST);
 
   /**
-   * @param capacity how many incidents are kept; the oldest go first, and of those that have not
-   *     ended {@link #MOST_OPEN} are kept beyond
+   * @param capacity how many incidents are kept; the oldest go first, and of the open ones {@link
+   *     #MOST_OPEN} are kept beyond
    */
   public IncidentEventCache(int capacity) {
     this(capacity, MOST_OPEN);
@@ -59,7 +59,7 @@ public final class IncidentEventCache {
       return Optional.empty();
     }
     Optional<Incident> now = project(trail);
-    if (now.filter(incident -> incident.endedAt() == null).isPresent()) {
+    if (now.filter(Incident::open).isPresent()) {
       open.add(id);
     } else {
       open.remove(id);
@@ -107,6 +107,11 @@ public final class IncidentEventCache {
 
   public List<Incident> newestFirst() {
     return newestFirst.values().stream().flatMap(trail -> project(trail).stream()).toList();
+  }
+
+  /** Returns the open incidents, newest first. */
+  public List<Incident> open() {
+    return open.stream().sorted(NEWEST_FIRST).flatMap(id -> incident(id).stream()).toList();
   }
 
   private static Optional<Incident> project(Map<UUID, DomainEvent> trail) {

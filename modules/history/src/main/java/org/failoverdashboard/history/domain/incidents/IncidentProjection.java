@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
+import org.failoverdashboard.history.api.incidents.Incident.LossReview;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +65,11 @@ public final class IncidentProjection {
     return TYPE_PREFIX + phase.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether the event changes an incident's phase or assignee. */
+  /** Returns whether the event changes an incident's phase, assignee or closure. */
   public static boolean affectsIncident(DomainEvent event) {
-    return step(event).isPresent() || (event.type().equals(TAKEN) && event.incident() != null);
+    return step(event).isPresent()
+        || (event.incident() != null
+            && (event.type().equals(TAKEN) || ClosureEvents.includes(event)));
   }
 
   /**
@@ -77,7 +80,7 @@ public final class IncidentProjection {
   public static Optional<Incident> project(List<DomainEvent> events) {
     List<Step> steps = events.stream().flatMap(event -> step(event).stream()).toList();
     UUID id = steps.isEmpty() ? null : steps.getFirst().event().incident();
-    return id == null ? Optional.empty() : Optional.of(incident(id, steps, holder(events)));
+    return id == null ? Optional.empty() : Optional.of(incident(id, steps, events));
   }
 
   private static Optional<Step> step(DomainEvent event) {
@@ -96,7 +99,7 @@ public final class IncidentProjection {
         .orElse(null);
   }
 
-  private static Incident incident(UUID id, List<Step> steps, @Nullable Assignee assignee) {
+  private static Incident incident(UUID id, List<Step> steps, List<DomainEvent> events) {
     DomainEvent first = steps.getFirst().event();
     Optional<Step> begun =
         last(steps, IncidentPhase.SUSPECTED).or(() -> last(steps, IncidentPhase.ORDERED));
@@ -105,10 +108,13 @@ public final class IncidentProjection {
     Step deciding = deciding(steps);
     Instant startedAt = startedAt(steps.getFirst());
     State state = state(deciding, promoted.isPresent());
+    Kind kind = kind(begun, last(steps, IncidentPhase.CONFIRMED).isPresent());
+    Optional<String> replacement = ClosureEvents.replacement(events);
+    Optional<LossReview> review = ClosureEvents.lossReview(events);
     return new Incident(
         id,
         first.stream().substring(CLUSTER_STREAM.length()),
-        kind(begun, last(steps, IncidentPhase.CONFIRMED).isPresent()),
+        kind,
         state,
         startedAt,
         hasEnded(state) ? deciding.event().at() : null,
@@ -118,14 +124,27 @@ public final class IncidentProjection {
             .or(() -> promoted)
             .or(() -> writable)
             .map(step -> step.text("node"))
+            .or(() -> replacement)
             .orElse(null),
         writable.map(step -> rtoMs(steps, step, startedAt)).orElse(null),
         rpoBytes(steps),
         steps.stream().map(step -> phase(step, startedAt)).toList(),
         lossExcluded(steps),
         state == State.BLOCKED ? actsAt(deciding) : null,
-        assignee,
-        begun.map(step -> step.text("region")).filter(region -> !region.isEmpty()).orElse(null));
+        holder(events),
+        begun.map(step -> step.text("region")).filter(region -> !region.isEmpty()).orElse(null),
+        replacement.isPresent() && !ClosureEvents.protectionWaitEnded(events),
+        replacement.isPresent() && review.isEmpty() && mayHaveLostCommits(steps, kind),
+        review.orElse(null));
+  }
+
+  /**
+   * An unknown amount counts as a possible loss, except in a switchover, which waits for the WAL.
+   */
+  private static boolean mayHaveLostCommits(List<Step> steps, Kind kind) {
+    Long bytes = rpoBytes(steps);
+    boolean planned = kind != Kind.FAILOVER && last(steps, IncidentPhase.ORDERED).isPresent();
+    return Boolean.FALSE.equals(lossExcluded(steps)) || (bytes == null ? !planned : bytes > 0);
   }
 
   private static @Nullable Instant actsAt(Step blocked) {

@@ -297,7 +297,8 @@ public final class EventReader {
   }
 
   /**
-   * All of those that have not ended, oldest event first.
+   * Returns the events of incidents that are running or await protection or a loss review, oldest
+   * first.
    *
    * @param limit at most of so many incidents, the newest
    */
@@ -308,7 +309,7 @@ public final class EventReader {
             where incident in (select incident
                                  from (select distinct incident from event
                                         where type in ('incident.suspected', 'incident.ordered')) begun
-                                where incident_is_open(incident)
+                                where incident_is_open(incident) or incident_awaits_closure(incident)
                                 order by incident desc limit ?)
             order by position\
             """,

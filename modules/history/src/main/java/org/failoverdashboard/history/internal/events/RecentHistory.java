@@ -104,6 +104,10 @@ public final class RecentHistory {
     return trails.newestFirst();
   }
 
+  public synchronized List<Incident> openIncidents() {
+    return trails.open();
+  }
+
   public synchronized Optional<Incident> incident(UUID id) {
     return trails.incident(id);
   }

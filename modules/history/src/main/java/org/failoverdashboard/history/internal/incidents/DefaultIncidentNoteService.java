@@ -3,7 +3,7 @@ package org.failoverdashboard.history.internal.incidents;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -18,6 +18,7 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
+import org.failoverdashboard.history.domain.incidents.ClosureEvents;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.events.EventAppender;
@@ -98,19 +99,53 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
     DomainEvent done =
         event(of, NoteEvents.DONE, by, what, Map.of("follow_up", followUp.toString()));
     try {
-      end(followUp, done);
+      appendIf(() -> refuseUnlessOpen(incident, followUp), done);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
-  /** Uses optimistic locking, so that only one of two concurrent completions succeeds. */
-  private void end(UUID followUp, DomainEvent done) throws SQLException {
+  @Override
+  public void reviewLoss(UUID id, @Nullable String note, Actor by) {
+    Incident incident = incident(id);
+    DomainEvent review =
+        event(incident, ClosureEvents.LOSS_REVIEWED, by, NoteEvents.text("note", note), Map.of());
+    try {
+      appendIf(() -> requireUnreviewedLoss(incident), review);
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+    // Makes the review visible to the caller's next request. The store ignores the duplicate.
+    happened.accept(review);
+  }
+
+  private void requireUnreviewedLoss(Incident incident) throws SQLException {
+    Optional<Incident.LossReview> earlier =
+        ClosureEvents.lossReview(
+            incidentEvents.of(incident.id()).stream().map(RecordedEvent::event).toList());
+    if (earlier.isPresent()) {
+      throw new InvalidInputException(
+          "",
+          "The data loss was already reviewed by %s. Add a note to the incident report instead."
+              .formatted(earlier.get().by().name()));
+    }
+    if (!incident.lossUnreviewed()) {
+      throw new InvalidInputException(
+          "", "This incident has no data loss to review. Add a note to its report instead.");
+    }
+  }
+
+  private interface Precondition {
+    void check() throws SQLException;
+  }
+
+  /** Uses optimistic locking, so that only one of two concurrent requests succeeds. */
+  private void appendIf(Precondition precondition, DomainEvent event) throws SQLException {
     for (int attempt = 1; ; attempt++) {
-      long seen = appender.version(done.stream());
-      refuseUnlessOpen(Objects.requireNonNull(done.incident()), followUp);
+      long seen = appender.version(event.stream());
+      precondition.check();
       try {
-        appender.append(done, seen);
+        appender.append(event, seen);
         return;
       } catch (StaleVersionException meanwhile) {
         if (attempt == ATTEMPTS) {

@@ -1,0 +1,42 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.history.api.incidents.Incident;
+
+/** Keeps an alert open until the data loss of every incident is reviewed. */
+final class DataLossAlerts {
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
+              "loss-unreviewed",
+              WARNING,
+              AT_ONCE,
+              "a failover lost acknowledged commits, or a loss cannot be ruled out",
+              "a user has reviewed the loss",
+              "Open the incident and check its lost transactions. Restore the data that you"
+                  + " need, then select Mark as reviewed.",
+              clusters(DataLossAlerts::match)));
+
+  private DataLossAlerts() {}
+
+  private static Optional<AlertMatch> match(ClusterAlertFacts cluster) {
+    List<Incident> losses = cluster.unreviewedLosses();
+    if (losses.isEmpty()) {
+      return Optional.empty();
+    }
+    Incident latest = losses.getFirst();
+    String cause =
+        losses.size() == 1
+            ? "The failover to " + latest.newPrimary()
+            : losses.size() + " failovers";
+    return Optional.of(
+        cluster.at(
+            latest.oldPrimary(), cause + " may have lost acknowledged commits. Review the loss"));
+  }
+}

@@ -1,0 +1,198 @@
+package org.failoverdashboard.history.domain.incidents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.history.TestEvents.BEGIN;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.history.TestEvents;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.junit.jupiter.api.Test;
+
+class IncidentClosureTest {
+  private static final Instant LATER = BEGIN.plusSeconds(60);
+
+  private final TestEvents events = new TestEvents();
+  private final UUID id = events.nextId();
+  private final NodeView rejoined = node("old", NodeState.STREAMING);
+
+  @Test
+  void failoverNeedsReviewUnlessProvedLossless() {
+    assertThat(failover(Map.of("loss_bytes", 0, "loss_excluded", true)).lossUnreviewed()).isFalse();
+    assertThat(failover(Map.of("loss_bytes", 0, "loss_excluded", false)).lossUnreviewed()).isTrue();
+    assertThat(failover(Map.of("loss_bytes", 512, "loss_excluded", true)).lossUnreviewed())
+        .isTrue();
+    assertThat(failover(Map.of()).lossUnreviewed()).isTrue();
+  }
+
+  @Test
+  void switchoverWithoutEstimateAwaitsOnlyProtection() {
+    Incident incident =
+        project(
+            events.phase(id, IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER")),
+            promoted(Map.of()));
+
+    assertThat(incident.awaitingProtection()).isTrue();
+    assertThat(incident.lossUnreviewed()).isFalse();
+  }
+
+  @Test
+  void incidentOfEarlierReleaseStaysClosed() {
+    DomainEvent promoted =
+        events.phase(
+            id,
+            IncidentPhase.PROMOTED,
+            5,
+            Map.of("node", "new", "loss_bytes", 512, "loss_excluded", false));
+
+    assertThat(project(suspected(), promoted, streaming()).open()).isFalse();
+  }
+
+  @Test
+  void externalPromotionKeepsIncidentOpen() {
+    Incident incident =
+        project(
+            suspected(),
+            event("cluster.primary_adopted", Map.of("node", "new", "awaits_protection", true)),
+            events.phase(id, IncidentPhase.RECOVERED, 9, Map.of()));
+
+    assertThat(incident.newPrimary()).isEqualTo("new");
+    assertThat(incident.awaitingProtection()).isTrue();
+    assertThat(incident.lossUnreviewed()).isTrue();
+  }
+
+  @Test
+  void closingNeedsBothEventsAndKeepsStateAndEnd() {
+    DomainEvent waitEnded = event(ClosureEvents.PROTECTION_WAIT_ENDED, Map.of());
+    DomainEvent review = event(ClosureEvents.LOSS_REVIEWED, Map.of());
+
+    assertThat(project(suspected(), promoted(Map.of()), streaming(), waitEnded).open()).isTrue();
+    assertThat(project(suspected(), promoted(Map.of()), streaming(), review).open()).isTrue();
+    Incident closed = project(suspected(), promoted(Map.of()), streaming(), review, waitEnded);
+    assertThat(closed.open()).isFalse();
+    assertThat(closed.state()).isEqualTo(Incident.State.RESOLVED);
+    assertThat(closed.endedAt()).isEqualTo(streaming().at());
+  }
+
+  @Test
+  void formerPrimaryMustRejoinOrBeRemoved() {
+    assertThat(waitEnds(readiness(), node("old", NodeState.DOWN))).isFalse();
+    assertThat(waitEnds(readiness(), node("old", NodeState.MAINTENANCE))).isFalse();
+    assertThat(waitEnds(readiness(), rejoined)).isTrue();
+    assertThat(waitEnds(readiness("no-standby"))).isTrue();
+  }
+
+  @Test
+  void otherStandbysMustStreamOrBeInMaintenance() {
+    assertThat(waitEnds(readiness(), rejoined, node("third", NodeState.DISCONNECTED))).isFalse();
+    assertThat(waitEnds(readiness(), rejoined, node("third", NodeState.MAINTENANCE))).isTrue();
+  }
+
+  @Test
+  void faultsProlongTheWaitButPolicyDoesNot() {
+    assertThat(waitEnds(readiness("standbys-cannot-follow"), rejoined)).isFalse();
+    assertThat(waitEnds(readiness("automatic-failover-off"), rejoined)).isTrue();
+    assertThat(waitEnds(readiness("patroni").asMonitorOnly(), rejoined)).isTrue();
+  }
+
+  @Test
+  void outdatedReadinessDoesNotEndTheWait() {
+    assertThat(waitEnds(new Readiness(BEGIN, 0, "new", false, List.of()), rejoined)).isFalse();
+    assertThat(waitEnds(new Readiness(LATER, 0, "old", false, List.of()), rejoined)).isFalse();
+  }
+
+  private boolean waitEnds(Readiness readiness, NodeView... standbys) {
+    NodeView primary = node("new", NodeState.PRIMARY);
+    List<NodeView> nodes = new ArrayList<>(List.of(standbys));
+    nodes.add(primary);
+    Diagnosis diagnosis = new Diagnosis(Diagnosis.Kind.HEALTHY, primary.id(), "");
+    ClusterView cluster =
+        new ClusterView(
+            new ClusterId(id),
+            "orders",
+            2,
+            primary.id(),
+            diagnosis,
+            false,
+            List.of(),
+            nodes,
+            LATER);
+    return ProtectionRule.endOfWait(failover(Map.of()), cluster, readiness).isPresent();
+  }
+
+  private static Readiness readiness(String... blockers) {
+    return new Readiness(
+        LATER,
+        0,
+        "new",
+        false,
+        Stream.of(blockers)
+            .map(check -> new Finding(check, Finding.Severity.FORBIDS_FAILOVER, null, "", "", null))
+            .toList());
+  }
+
+  private NodeView node(String name, NodeState state) {
+    return new NodeView(
+        new NodeId(events.nextId()),
+        name,
+        "eu",
+        "unknown",
+        state,
+        "",
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        LATER,
+        null);
+  }
+
+  private Incident failover(Map<String, Object> loss) {
+    return project(suspected(), promoted(loss), streaming());
+  }
+
+  private DomainEvent suspected() {
+    return events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "old"));
+  }
+
+  private DomainEvent promoted(Map<String, Object> loss) {
+    Map<String, Object> payload = new HashMap<>(loss);
+    payload.putAll(Map.of("node", "new", "awaits_protection", true));
+    return events.phase(id, IncidentPhase.PROMOTED, 5, payload);
+  }
+
+  private DomainEvent streaming() {
+    return events.phase(id, IncidentPhase.STREAMING_AGAIN, 9, Map.of());
+  }
+
+  private DomainEvent event(String type, Map<String, Object> payload) {
+    return new DomainEvent(
+        events.nextId(), "cluster:orders", type, LATER, Actor.person("ann"), id, "Done", payload);
+  }
+
+  private Incident project(DomainEvent... history) {
+    IncidentEventCache cache = new IncidentEventCache(1);
+    Stream.of(history).forEach(cache::add);
+    return cache.incident(id).orElseThrow();
+  }
+}
