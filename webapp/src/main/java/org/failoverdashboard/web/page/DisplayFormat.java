@@ -29,25 +29,20 @@ public class DisplayFormat {
 
   /** Labels of stored constants whose names differ from the terms on the live pages. */
   private static final Map<String, String> LABELS =
-      Map.of(
-          "PRIMARY_DEAD",
-          "Primary down",
-          "RUNNING",
-          "Active",
-          "BLOCKED",
-          "Waiting",
-          "ORDERED",
-          "Requested",
-          "QUIESCED",
-          "Writes stopped",
-          "PUBLISHED",
-          "Routing updated",
-          "CUT",
-          "Detach",
-          "LIFT",
-          "Unfence",
-          "PROVE",
-          "Verify");
+      Map.ofEntries(
+          Map.entry("PRIMARY_DEAD", "Primary down"),
+          Map.entry("RUNNING", "Active"),
+          Map.entry("BLOCKED", "Waiting"),
+          Map.entry("ORDERED", "Requested"),
+          Map.entry("QUIESCED", "Writes stopped"),
+          Map.entry("PUBLISHED", "Routing updated"),
+          Map.entry("CUT", "Detach"),
+          Map.entry("LIFT", "Unfence"),
+          Map.entry("PROVE", "Verify"),
+          Map.entry("QUIESCE", "Stop writes"),
+          Map.entry("RESTORE", "Reattach"),
+          Map.entry("RELEASE", "Resume writes"),
+          Map.entry("PUBLISH", "Update routing"));
 
   /** Encodes text as a URL path segment. */
   public String encoded(String text) {

@@ -311,11 +311,21 @@ public final class OpenIncident {
 
     @Override
     public void writable(Node node) {
-      incident.phase(
-          IncidentPhase.WRITABLE,
-          observer,
-          node.name() + " has acknowledged a write",
-          incident.withOutage("rto_ms", Map.of("node", node.name())));
+      writable(node, Duration.ZERO);
+    }
+
+    @Override
+    public void writable(Node node, Duration ago) {
+      if (!incident.told.add(IncidentPhase.WRITABLE)) {
+        return;
+      }
+      long end = emitter.nanoTime() - ago.toNanos();
+      Map<String, Object> payload = new HashMap<>(Map.of("node", node.name()));
+      incident.sinceNanos.ifPresent(start -> payload.put("elapsed_ms", (end - start) / 1e6));
+      incident.outageSinceNanos.ifPresent(start -> payload.put("rto_ms", (end - start) / 1e6));
+      String type = type(IncidentPhase.WRITABLE);
+      String reason = node.name() + " acknowledges commits";
+      emitter.write(cluster, type, emitter.at(end), observer, incident.id(), reason, payload);
     }
 
     @Override

@@ -190,7 +190,7 @@ public final class RegionFailureDetector {
 
   private static Member member(Incident incident, Instant now) {
     State state = state(incident, now);
-    // The incident does not name an externally promoted node.
+    // Incidents of earlier releases do not name an externally promoted node.
     String unreplaced = state == State.CAME_BACK ? null : incident.oldPrimary();
     return new Member(
         incident.cluster(),

@@ -152,12 +152,22 @@ public final class IncidentProjection {
     return in == null ? null : blocked.event().at().plusMillis(in);
   }
 
-  /** Returns the first write on the final primary. A new leader instance repeats the check. */
+  /**
+   * Returns the first write on the final primary. A new leader instance repeats the check, and
+   * earlier releases recorded another write under the former primary's name when it rejoined.
+   */
   private static Optional<Step> writable(List<Step> steps) {
-    Optional<Step> last = last(steps, IncidentPhase.WRITABLE);
+    return last(steps, IncidentPhase.PUBLISHED)
+        .flatMap(step -> firstWrite(steps, step.text("node")))
+        .or(() ->
+            last(steps, IncidentPhase.WRITABLE)
+                .flatMap(step -> firstWrite(steps, step.text("node"))));
+  }
+
+  private static Optional<Step> firstWrite(List<Step> steps, @Nullable String node) {
     return steps.stream()
         .filter(step -> step.phase() == IncidentPhase.WRITABLE)
-        .filter(step -> Objects.equals(step.text("node"), last.orElseThrow().text("node")))
+        .filter(step -> Objects.equals(step.text("node"), node))
         .findFirst();
   }
 

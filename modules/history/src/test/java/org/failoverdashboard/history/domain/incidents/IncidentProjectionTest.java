@@ -54,6 +54,17 @@ class IncidentProjectionTest {
     assertThat(incident().holder().by().name()).isEqualTo("bob");
   }
 
+  @Test
+  void writeRecordedAtTheRejoinDoesNotExtendTheOutage() {
+    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "a"));
+    reached(IncidentPhase.WRITABLE, 16_000, Map.of("node", "b"));
+    reached(IncidentPhase.PUBLISHED, 16_010, Map.of("node", "b"));
+    reached(IncidentPhase.REJOINED, 24_000, Map.of("node", "a"));
+    reached(IncidentPhase.WRITABLE, 24_000, Map.of("node", "a"));
+
+    assertThat(incident().rtoMs()).isEqualTo(16_000);
+  }
+
   private DomainEvent taken(String name) {
     return new DomainEvent(
         events.nextId(),
