@@ -484,7 +484,8 @@
             <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options} -Djdk.httpclient.keepalive.timeout=20 "-Djava.io.tmpdir=${test.tmpdir}"</argLine>
             <!-- The default order depends on the file system, so a failure might not reproduce. -->
             <runOrder>alphabetical</runOrder>
-            <summaryFile>${test.results}/failsafe-summary.xml</summaryFile>
+            <!-- Failsafe overwrites this file, so modules must not share it. -->
+            <summaryFile>${test.results}/${project.artifactId}-summary.xml</summaryFile>
             <forkedProcessTimeoutInSeconds>${tests.limit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>

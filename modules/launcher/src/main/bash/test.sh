@@ -207,12 +207,12 @@ unit_tests() {
   maven_on_build surefire:test "-Dtest=$1" "${@:2}"
 }
 
-# integration_tests PATTERN OPTION...: all modules run before the verdict. They share one result file, which is new for each call.
+# integration_tests PATTERN OPTION...: all modules run before the verdict. Each writes its own result file, which is new for each call.
 integration_tests() {
   local results status=0
   results=$(mktemp -d)
   maven_on_build failsafe:integration-test "-Dit.test=$1" "-Dtest.results=$results" "${@:2}" &&
-    maven -pl modules/common failsafe:verify "-Dtest.results=$results" || status=$?
+    maven --fail-at-end failsafe:verify "-Dtest.results=$results" || status=$?
   rm -r "$results"
   return "$status"
 }
