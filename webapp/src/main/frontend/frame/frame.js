@@ -26,8 +26,7 @@ const past = asOf();
 let state = empty();
 /** The state shown while the user has frozen the page. */
 let frozen = null;
-/** Server clock minus browser clock, in ms. Ages are computed from server time. */
-let skew = 0;
+let link = null;
 let drawing = false;
 let draw = () => {};
 
@@ -36,9 +35,10 @@ let draw = () => {};
  *
  * @param options.draw is called with the state and the server's time, at most once per frame, after every change
  * @param options.phases whether a running incident is shown with all its phases
+ * @param options.banners replaces the function that renders the incident banners
  */
 export function start(options = {}) {
-  const link = past ? new PastLink(past, heard, soon) : new Link(() => (state.epoch ? { epoch: state.epoch, seq: state.seq } : null), heard);
+  link = past ? new PastLink(past, heard, soon) : new Link(() => (state.epoch ? { epoch: state.epoch, seq: state.seq } : null), heard);
   draw = () => {
     const seen = frozen ?? state;
     const now = moment();
@@ -49,7 +49,7 @@ export function start(options = {}) {
     show(place("notices"), past ? pastNotice(past, link) : [...notices(link, state, frozen), ...switchedOff(seen, now)]);
     show(place("simulations"), simulations(seen, now));
     show(place("approvals"), approvals(now));
-    show(place("incidents"), banners(seen, now, options.phases));
+    show(place("incidents"), (options.banners ?? banners)(seen, now, options.phases));
     if (!frozen) show(place("open-alerts"), openAlerts());
     if (seen.loaded) options.draw?.(seen, now);
   };
@@ -76,7 +76,6 @@ export function start(options = {}) {
 
 function heard(message) {
   state = after(state, message);
-  skew = Date.parse(message.at) - Date.now();
   heardOfApprovals(message);
   heardOfAlerts(message, past, soon);
   if (!past) heardOfRegions(message, soon);
@@ -91,7 +90,9 @@ function warn() {
 }
 
 /** Returns the server time, or the selected time in a historical view. */
-export const moment = () => (past ? past.ms : Date.now() + skew);
+export const moment = () => (past ? past.ms : (link?.serverTime() ?? Date.now()));
+
+export const isFrozen = () => frozen !== null;
 
 /** Schedules a render. Calls within one frame are coalesced. */
 export function soon() {
@@ -105,7 +106,7 @@ export function soon() {
 
 /** Freezes or resumes the display. Messages are still applied while it is frozen. */
 function freeze() {
-  frozen = frozen ? null : { ...state, frozenAt: Date.now() };
+  frozen = frozen ? null : { ...state, frozenAt: Date.now() - (past ? 0 : link.age()) };
   const button = document.querySelector("[data-do=freeze]");
   button.setAttribute("aria-pressed", String(Boolean(frozen)));
   button.querySelector("span").textContent = frozen ? "Resume" : "Freeze";

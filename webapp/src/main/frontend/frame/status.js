@@ -19,6 +19,7 @@ export function linkStatus(link, state, frozenFor) {
   ];
   if (frozenFor !== null) return told("frozen", "Frozen", frozenFor);
   if (fresh(link)) return told("live", "Live", link.age());
+  if (state.loaded && link.status === "live") return told("lost", "Stale", link.age());
   return told("lost", state.loaded ? "Reconnecting" : "Connecting", link.age());
 }
 
@@ -45,7 +46,7 @@ export function notices(link, state, frozen) {
       { class: "notice", "data-key": "stale", id: "stale" },
       badge({ word: "Not live", icon: "stale", tone: "stale" }),
       // The seconds go by unannounced: a screen reader says once that the page is not live.
-      h("span", { "aria-live": "off" }, `Showing data ${Math.floor(link.age() / 1000)} s old. Reconnecting …`),
+      h("span", { "aria-live": "off" }, `Showing data ${Math.floor(link.age() / 1000)} s old. ${link.status === "live" ? "Waiting for updates" : "Reconnecting"} …`),
     ),
     ...state.degraded.map((part) =>
       h(

@@ -1,13 +1,16 @@
 // WebSocket client. Reconnects with backoff and requests missed messages.
 
 import { ask, path } from "./links.js";
+import { ServerClock } from "./server-clock.js";
 
 /** Subprotocol for binary frames that the server compresses once for all clients. */
 const PACKED = "failover.packed.v1";
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 8_000;
-/** The server sends a message every second. After this timeout the connection counts as dead. */
+/** The server sends a message every second. Without a timely one for this long, the connection is replaced. */
 const SILENCE_MS = 6_000;
+/** A message that is older when it is applied belongs to a backlog. A new connection skips the backlog. */
+const MAX_DELAY_MS = 2_000;
 /** Timeout for the first message on a new socket. */
 const HANDSHAKE_MS = 10_000;
 /** Shorter timeout after the browser comes online or the tab becomes visible: the network may have changed. */
@@ -21,8 +24,10 @@ export class Link {
   #openedAt = 0;
   #submittedAt = -Infinity;
   #lastWord = performance.now();
-  /** Keeps messages in order while they are decompressed. */
-  #hearing = Promise.resolve();
+  #clock = new ServerClock();
+  /** The server time up to which the applied state is complete. */
+  #stateAt = null;
+  #missingParts = 0;
   #seen = () => null;
   #heard = () => {};
 
@@ -46,9 +51,14 @@ export class Link {
     this.#open();
   }
 
-  /** Returns the ms since the last message. */
+  /** Returns the age in ms of the applied state, including the time that its messages spent in any queue. */
   age() {
-    return performance.now() - this.#lastWord;
+    return this.#stateAt === null ? performance.now() : Math.max(0, this.serverTime() - this.#stateAt);
+  }
+
+  /** Returns the server's current time in epoch ms. */
+  serverTime() {
+    return Math.round(this.#clock.at(performance.now()) ?? Date.now());
   }
 
   #open() {
@@ -60,29 +70,43 @@ export class Link {
     socket.binaryType = "arraybuffer";
     this.#socket = socket;
     this.#openedAt = performance.now();
-    socket.onmessage = ({ data }) => this.#message(socket, data);
+    let queue = Promise.resolve();
+    socket.onmessage = ({ data }) => {
+      if (socket !== this.#socket) return;
+      const arrivedAt = performance.now();
+      // Decompression takes several tasks. If frames took turns, a busy page would render between all of them and fall behind.
+      const messages = parse(data);
+      queue = queue.then(async () => this.#apply(socket, await messages, arrivedAt)).catch(reportError);
+    };
     socket.onclose = () => this.#closed(socket);
   }
 
-  #message(socket, data) {
+  #apply(socket, messages, arrivedAt) {
     if (socket !== this.#socket) return;
-    this.#attempt = 0;
-    this.#lastWord = performance.now();
-    this.status = "live";
-    this.#hearing = this.#hearing.then(() => this.#hear(socket, data)).catch(reportError);
-  }
-
-  async #hear(socket, data) {
-    let messages;
-    try {
-      // One message, or several of about the same moment.
-      messages = [JSON.parse(typeof data === "string" ? data : await unpacked(data))].flat();
-    } catch (broken) {
-      console.error("Cannot parse a live update; reconnecting", broken);
+    if (!messages) {
       this.#end(socket);
       return;
     }
-    if (socket === this.#socket) messages.forEach(this.#heard);
+    this.#attempt = 0;
+    for (const message of messages) {
+      const at = Date.parse(message.at);
+      this.#clock.observe(at, arrivedAt, this.status === "live" ? null : this.#openedAt);
+      this.status = "live";
+      this.#heard(message);
+      this.#advance(message, at);
+    }
+  }
+
+  #advance({ type, parts = 0 }, at) {
+    const begins = type === "snapshot" || type === "resumed";
+    if (begins) this.#missingParts = parts;
+    if (type === "part") this.#missingParts--;
+    // A large snapshot may be slow, and a new connection would only start it again.
+    if (begins || type === "part" || this.serverTime() - at < MAX_DELAY_MS) this.#lastWord = performance.now();
+    // The missed changes follow "resumed", so that message does not make the state current.
+    if (type === "resumed" || this.#missingParts > 0) return;
+    // A state from the future means that the clock was set back.
+    this.#stateAt = this.#stateAt > this.serverTime() ? at : Math.max(this.#stateAt ?? at, at);
   }
 
   #closed(socket) {
@@ -110,7 +134,7 @@ export class Link {
     if (this.#socket && this.#silence() > (this.status === "live" ? SILENCE_MS : HANDSHAKE_MS)) this.#end(this.#socket);
   }
 
-  /** Returns the ms that this socket has been idle. */
+  /** Returns the ms that this socket has delivered no timely message. */
   #silence() {
     return performance.now() - Math.max(this.#openedAt, this.#lastWord);
   }
@@ -118,6 +142,16 @@ export class Link {
   #end(socket) {
     this.#closed(socket);
     socket.close();
+  }
+}
+
+/** Returns the messages of a frame, or null if it is damaged. */
+async function parse(data) {
+  try {
+    return [JSON.parse(typeof data === "string" ? data : await unpacked(data))].flat();
+  } catch (error) {
+    console.error("Cannot parse a live update; reconnecting", error);
+    return null;
   }
 }
 

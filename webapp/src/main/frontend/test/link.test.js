@@ -52,13 +52,55 @@ test("a socket that never says a word is given up, and another one opened", () =
   assert.equal(link.status, "lost");
 });
 
-test("a socket that speaks is kept", () => {
+const SERVER_START = Date.parse("2030-01-01T00:00:00Z");
+
+/** Delivers a message that the server wrote delayMs ago. */
+async function deliver(message, delayMs = 0) {
+  browser.sockets.at(-1).onmessage({ data: JSON.stringify({ at: new Date(SERVER_START + browser.now - delayMs), ...message }) });
+  await setImmediate();
+}
+
+const ageSeconds = (link) => Math.round(link.age() / 1_000);
+
+test("a socket that speaks is kept", async () => {
   new Link(() => null, () => {});
   for (let second = 0; second < 30; second++) {
-    browser.sockets[0].onmessage({ data: '{"type":"pulse"}' });
+    await deliver({ type: "pulse" });
     pass(1);
   }
   assert.equal(browser.sockets.length, 1);
+});
+
+test("a backlog counts toward the age and is dropped with its socket", async () => {
+  const link = new Link(() => null, () => {});
+  await deliver({ type: "snapshot" });
+  for (let second = 1; second <= 7; second++) {
+    pass(1);
+    await deliver({ type: "pulse" }, second * 990);
+    assert.equal(ageSeconds(link), second);
+  }
+  pass(3);
+  assert.deepEqual([browser.sockets.length, open()], [2, 1]);
+});
+
+test("the state is current only after all missed changes or snapshot parts", async () => {
+  const link = new Link(() => null, () => {});
+  await deliver({ type: "snapshot" });
+  pass(8);
+  await deliver({ type: "resumed" });
+  await deliver({ type: "snapshot", parts: 1 });
+  assert.equal(ageSeconds(link), 8);
+  await deliver({ type: "part" });
+  assert.equal(ageSeconds(link), 0);
+});
+
+test("a new connection adopts a server clock that was set back", async () => {
+  const link = new Link(() => null, () => {});
+  await deliver({ type: "snapshot" });
+  pass(8);
+  await deliver({ type: "snapshot" }, 3_600_000);
+  pass(4);
+  assert.equal(ageSeconds(link), 4);
 });
 
 for (const type of ["online", "visibilitychange"]) {

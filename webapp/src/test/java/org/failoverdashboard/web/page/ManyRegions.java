@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
 import java.util.Random;
 
 /** Generates WebSocket messages for many single-node regions from a real status response. */
@@ -58,8 +59,8 @@ final class ManyRegions {
     return changed(cluster(i, "DOWN", 0));
   }
 
-  private String now() {
-    return picture.path("clusters").get(0).path("since").asText();
+  private static String now() {
+    return Instant.now().toString();
   }
 
   private ObjectNode region(int i) {
