@@ -57,7 +57,7 @@ class LiveFeedTest {
   @Test
   void readinessIsToldWithTheCluster() {
     FakeWire browser = join(null);
-    ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2);
+    ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2, 0);
 
     feed.accept(new Change.ReadinessMoved(now(orders(1, primary())), readiness));
     feed.flush();
@@ -78,7 +78,8 @@ class LiveFeedTest {
     change(2);
     time.pass(Duration.ofMillis(1));
 
-    feed.accept(new Change.ReadinessMoved(looked, new ClusterStatus.Ready(false, true, false, 2)));
+    feed.accept(
+        new Change.ReadinessMoved(looked, new ClusterStatus.Ready(false, true, false, 2, 0)));
     feed.flush();
 
     assertThat(read(browser, 2).at("/cluster/readiness/findings").asInt()).isEqualTo(2);

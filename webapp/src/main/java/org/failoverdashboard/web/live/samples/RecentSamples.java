@@ -2,17 +2,21 @@ package org.failoverdashboard.web.live.samples;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the last ten minutes of samples in memory to fill charts when a page opens. */
 @ApplicationScoped
@@ -37,6 +41,15 @@ public class RecentSamples {
           .add(simulationService.applyTo(view), now);
     }
     rings.keySet().retainAll(watched);
+  }
+
+  /** Returns each cluster's highest lag for every 30 seconds, sorted by cluster name. */
+  Map<String, List<@Nullable Long>> lagTrends() {
+    Instant now = time.now();
+    Map<String, List<@Nullable Long>> trends = new TreeMap<>();
+    rings.forEach(
+        (name, ring) -> trends.put(name, ring.peakLag(now, Duration.ofSeconds(30), KEPT / 30)));
+    return trends;
   }
 
   /** Empty when no cluster of that name is watched. */

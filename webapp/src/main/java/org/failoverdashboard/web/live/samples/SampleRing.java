@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.live.samples;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,6 +96,24 @@ final class SampleRing {
     tracks.forEach((name, track) -> nodes.add(told(name, track, places)));
     List<Instant> at = Arrays.stream(places).mapToObj(i -> Instant.ofEpochMilli(times[i])).toList();
     return new Samples(at, nodes);
+  }
+
+  /** Returns the highest lag of any standby in each interval, oldest first; null if unknown. */
+  synchronized List<@Nullable Long> peakLag(Instant end, Duration interval, int count) {
+    long from = end.minus(interval.multipliedBy(count)).toEpochMilli();
+    long[] peaks = new long[count];
+    Arrays.fill(peaks, NONE);
+    for (int at : places(from)) {
+      int index = Math.clamp((times[at] - from - 1) / interval.toMillis(), 0, count - 1);
+      for (Track track : tracks.values()) {
+        peaks[index] = Math.max(peaks[index], track.lagBytes[at]);
+      }
+    }
+    List<@Nullable Long> result = new ArrayList<>(count);
+    for (long peak : peaks) {
+      result.add(whole(peak));
+    }
+    return result;
   }
 
   private int[] places(long from) {

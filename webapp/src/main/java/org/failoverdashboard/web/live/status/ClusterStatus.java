@@ -46,16 +46,23 @@ public record ClusterStatus(
    * @param needsSomebody whether a finding needs an operator
    * @param watchedOnly whether the cluster is only monitored
    * @param findings the number of findings
+   * @param unverified the number of checks that could not run
    */
-  public record Ready(boolean now, boolean needsSomebody, boolean watchedOnly, int findings) {
+  public record Ready(
+      boolean now, boolean needsSomebody, boolean watchedOnly, int findings, int unverified) {
     public static Ready of(Readiness found, boolean verdictIsReady) {
       return new Ready(
-          verdictIsReady, found.needsOperator(), found.watchedOnly(), found.findings().size());
+          verdictIsReady,
+          found.needsOperator(),
+          found.watchedOnly(),
+          found.findings().size(),
+          found.unverified().size());
     }
 
     /** The verdict is never READY during an outage, which can be newer than this summary. */
     private Ready given(Diagnosis.Kind diagnosis) {
-      return new Ready(now && diagnosis.acceptsWrites(), needsSomebody, watchedOnly, findings);
+      return new Ready(
+          now && diagnosis.acceptsWrites(), needsSomebody, watchedOnly, findings, unverified);
     }
   }
 

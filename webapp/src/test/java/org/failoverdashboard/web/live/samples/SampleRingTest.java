@@ -65,6 +65,16 @@ class SampleRingTest {
     assertThat(samples.nodes().get(1).lagBytes()).containsExactly(null, 2L);
   }
 
+  @Test
+  void trendKeepsThePeakOfEachIntervalAndLeavesGaps() {
+    sample(1, primary(), standby(2, 5L, null), standby(3, 70L, null));
+    sample(2, primary(), standby(2, 9L, null), standby(3, 1L, null));
+    sample(6, primary(), standby(2, 0L, null), standby(3, null, null));
+
+    assertThat(ring.peakLag(START.plusSeconds(6), Duration.ofSeconds(2), 3))
+        .containsExactly(70L, null, 0L);
+  }
+
   private void sample(int second, NodeView... nodes) {
     ring.add(orders(1, nodes), START.plusSeconds(second));
   }
