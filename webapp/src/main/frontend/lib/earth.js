@@ -15,6 +15,15 @@ export function project([longitude, latitude]) {
   ];
 }
 
+/** Returns the north-west and south-east corners of a view of these regions, with enough land around them to recognize. */
+export function boundsOf(regions) {
+  if (regions.length === 0) return [[-180, 84], [180, -58]];
+  const range = (values, margin, limit) => [Math.max(-limit, Math.min(...values) - margin), Math.min(limit, Math.max(...values) + margin)];
+  const [west, east] = range(regions.map(({ longitude }) => longitude), 16, 180);
+  const [south, north] = range(regions.map(({ latitude }) => latitude), 8, 90);
+  return [[west, north], [east, south]];
+}
+
 /** Inverts the projection by Newton's method. */
 export function unproject([x, y]) {
   let t = -y / A1;

@@ -4,7 +4,7 @@ import { asOf, kept } from "./past.js";
 
 const base = () => document.documentElement.dataset.root ?? "";
 
-export const clusterPath = (name) => kept(`${base()}/clusters/${encodeURIComponent(name)}`);
+export const clusterPath = (name, tab) => kept(`${base()}/clusters/${encodeURIComponent(name)}${tab ? `/${tab}` : ""}`);
 export const regionPath = (code) => kept(`${base()}/regions/${encodeURIComponent(code)}`);
 /** Returns the URL of the overview filtered by a tag. */
 export function tagPath(tag) {

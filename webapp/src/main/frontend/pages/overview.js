@@ -1,21 +1,19 @@
-// Overview page: map, regions, clusters, incidents and events.
+// Overview page: what needs attention, then clusters, regions, incidents and events.
 
-import { soon, start } from "../frame/frame.js";
+import { isFrozen, soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
 import { clustersOf, linksOf, matching, regionsOf, within } from "../lib/fleet.js";
-import { calendar, plural, time } from "../lib/format.js";
-import { badge } from "../lib/icons.js";
-import { headline } from "../lib/incidents.js";
-import { incidentPath, path } from "../lib/links.js";
+import { plural } from "../lib/format.js";
+import { ask, path } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
-import { incidentLook } from "../lib/words.js";
 import { Appointments } from "../parts/appointments.js";
-import { figures } from "../parts/banners.js";
+import { Attention } from "../parts/attention.js";
 import { counters } from "../parts/counters.js";
 import { feed } from "../parts/feed.js";
 import { Filter } from "../parts/filter.js";
-import { clusterRow, noCluster } from "../parts/fleet-table.js";
+import { clusterRow } from "../parts/fleet-table.js";
 import { Honeycomb } from "../parts/honeycomb.js";
+import { incidentList } from "../parts/incident-list.js";
 import { watchers } from "../parts/watchers.js";
 import { wrongRegions } from "../parts/wrong-regions.js";
 
@@ -23,10 +21,13 @@ import { wrongRegions } from "../parts/wrong-regions.js";
 const FIRST = 50;
 /** Above this many regions, the grid uses the full width. */
 const MANY = 150;
+const TRENDS_POLL_MS = 15_000;
 
 const filter = new Filter(place("filter"), soon);
-const honeycomb = new Honeycomb(place("comb"), 300);
+const honeycomb = new Honeycomb(place("comb"), 236);
 const appointments = asOf() ? null : new Appointments(place("appointments"), null, soon);
+const attention = new Attention(soon);
+let trends = new Map();
 let map = null;
 let loadsMap = false;
 let all = false;
@@ -43,12 +44,16 @@ on("click", "a[data-tag]", (link, event) => {
 });
 
 function draw(state, now) {
+  const empty = state.clusters.length === 0 && !asOf();
+  place("setup").hidden = !empty;
+  if (empty) return;
   filter.offer(state);
   place("filter-wrong").hidden = filter.wrong.length === 0;
   show(place("filter-wrong"), filter.wrong.length > 0 && `${filter.wrong.join(" ")} Change or reset the filter.`);
   const everywhere = regionsOf(state);
   const seen = matching(everywhere, clustersOf(state), filter.value);
   const told = filter.active ? within(seen, state) : state;
+  if (!asOf()) show(place("attention"), attention.render(seen.clusters, state.incidents, isFrozen()));
   show(place("counters"), counters(told));
   appointments?.draw(state, now);
   document.querySelector(".overview").classList.toggle("many", everywhere.length > MANY);
@@ -61,7 +66,7 @@ function draw(state, now) {
   show(place("no-region"), seen.regions.length === 0 ? noRegion(everywhere.length) : []);
   table(seen.clusters, state, now);
   feed(place("events"), told.events, now, false, nothing("event", state.events));
-  recent(told.incidents.slice(0, 8), state.clusters, now, nothing("incident", state.incidents));
+  incidentList(place("recent"), told.incidents.slice(0, 8), state.clusters, now, nothing("incident", state.incidents));
   show(place("observers"), watchers(state, now));
   if (!loadsMap) loadMap();
 }
@@ -75,13 +80,12 @@ const noRegion = (known) =>
 
 function table(clusters, state, now) {
   const shown = all ? clusters : clusters.slice(0, FIRST);
-  const today = calendar(now);
-  showList(place("clusters"), shown, ({ id }) => id, (cluster) => [cluster, today], (cluster) => clusterRow(cluster, now));
+  showList(place("clusters"), shown, ({ id }) => id, (cluster) => [cluster, trends.get(cluster.name)], (cluster) => clusterRow(cluster, trends.get(cluster.name), now));
   document.querySelector(".fleet").classList.toggle("tagged", state.clusters.some(({ tags }) => tags?.length > 0));
   place("clusters-table").hidden = clusters.length === 0;
   show(
     place("clusters-rest"),
-    clusters.length === 0 && h("p", { class: "nothing" }, state.clusters.length > 0 ? "No cluster matches. Reset the filter to see all." : noCluster()),
+    clusters.length === 0 && h("p", { class: "nothing" }, state.clusters.length > 0 ? "No cluster matches. Reset the filter to see all." : "No cluster was monitored at that time."),
     shown.length < clusters.length && h("button", { type: "button", class: "button", "data-do": "all" }, `Show all ${clusters.length}`),
   );
 }
@@ -89,19 +93,15 @@ function table(clusters, state, now) {
 /** Returns the empty state for a filtered list, or undefined to use the default. */
 const nothing = (word, known) => (filter.active && known.length > 0 ? `None of the newest ${plural(known.length, word)} matches the filter.` : undefined);
 
-function recent(incidents, clusters, now, none = "No incidents yet. Failovers appear here with their phases, RTO and RPO.") {
-  if (incidents.length === 0) {
-    show(place("recent"), h("li", { class: "nothing" }, none));
-    return;
+async function loadTrends() {
+  if (!isFrozen()) {
+    // After a failure, no trend is better than an old one.
+    const { items } = await ask("/trends").catch(() => ({ items: [] }));
+    trends = new Map(items.map((trend) => [trend.cluster, trend]));
+    soon();
   }
-  const today = calendar(now);
-  showList(place("recent"), incidents, ({ id }) => id, (incident) => [incident, today, incidentLook(incident, now).word, headline(incident, clusters)], (incident) =>
-    h(
-      "li",
-      { "data-incident": incident.state },
-      h("span", { class: "row" }, badge(incidentLook(incident, now)), h("span", { class: "quiet" }, time(incident.started_at, now)), figures(incident)),
-      h("a", { href: incidentPath(incident.id) }, headline(incident, clusters)),
-    ));
+  // Browsers hold back animation frames in hidden tabs, which therefore do not poll.
+  setTimeout(() => requestAnimationFrame(loadTrends), TRENDS_POLL_MS);
 }
 
 /** Not all browsers support requestIdleCallback. */
@@ -118,3 +118,4 @@ function loadMap() {
 }
 
 start({ draw, phases: true });
+if (!asOf()) loadTrends();

@@ -4,7 +4,7 @@ import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
 import { duration, millis, plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { actsIn, headline, rpo, running, urgentFirst, waits } from "../lib/incidents.js";
+import { actsIn, headline, isOpen, kindLabel, rpo, running, urgentFirst, waits } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
@@ -21,14 +21,27 @@ export function banners(state, now, whole) {
   const rest = shown.slice(MOST);
   return [
     // Ended incidents never cause an active one to collapse.
-    ...shown.slice(0, MOST).map((incident) => banner(incident, state, now, whole && shown.filter((other) => running(other) || !running(incident)).length <= 2)),
-    rest.length > 0 && h("p", { class: "card nothing", "data-key": "rest" }, h("a", { href: path("/incidents") }, counted(rest, now))),
+    ...shown.slice(0, MOST).map((incident) => banner(incident, state, now, whole && (running(incident) || !isOpen(incident)) && shown.filter((other) => running(other) || !running(incident)).length <= 2)),
+    rest.length > 0 && h("p", { class: "card nothing", "data-key": "rest" }, h("a", { href: path("/incidents") }, `and ${counted(rest, now, "more incident")}`)),
   ];
 }
 
-function counted(rest, now) {
+/** Renders one line for the active incidents of all other clusters. */
+export function elsewhere(cluster, { incidents }, now) {
+  const others = incidents.filter((incident) => running(incident) && incident.cluster !== cluster);
+  return others.length > 0 && h("p", { class: "notice edge-failed" }, h("a", { href: path("/") }, `Other clusters have ${counted(others, now, "active incident")}`));
+}
+
+/** Renders an open incident below its cluster's verdict, which already gives the cause and the action. */
+export const incidentLine = (incident, { clusters }, now) => [
+  h("a", { href: incidentPath(incident.id) }, `Open incident: ${headline(incident, clusters).replace(`${incident.cluster}: `, "")}`),
+  h("span", { class: "quiet" }, "started ", time(incident.started_at, now)),
+  ...hands(incident),
+];
+
+function counted(rest, now, noun) {
   const waiting = rest.filter((incident) => waits(incident, now)).length;
-  return `and ${plural(rest.length, "more incident")}${waiting > 0 ? `, ${waiting} of them waiting for an operator` : ""}`;
+  return `${plural(rest.length, noun)}${waiting > 0 ? `, ${waiting} of them waiting for an operator` : ""}`;
 }
 
 /** Renders the recommended action for a blocked incident. */
@@ -79,7 +92,7 @@ function banner(incident, state, now, whole) {
       null,
       badge(look),
       h("h2", null, h("a", { href: incidentPath(incident.id) }, headline(incident, state.clusters))),
-      h("span", { class: "quiet when" }, "started ", time(incident.started_at, now)),
+      h("span", { class: "quiet when" }, `${kindLabel(incident)}, started `, time(incident.started_at, now)),
       !whole && last && h("span", { class: "at" }, phaseWord(last.phase), h("span", { class: "quiet" }, ` after ${duration(last.elapsed_ms)}`)),
       figures(incident),
       acts(incident, state, now),

@@ -21,11 +21,12 @@ export function clients(cluster, paths, panel) {
   const load = () =>
     ask(`/clusters/${encodeURIComponent(cluster)}/clients`).then(({ poolers, dns, settings }) => {
       show(paths, polled && poolers.map(pooler), polled && dns.map(name));
-      show(panel, settings.map(setting));
-    }, ({ message }) => show(polled ? paths : panel, h("p", { class: "quiet" }, message))).finally(again);
+      if (panel) show(panel, settings.map(setting));
+    }, ({ message }) => show(polled || !panel ? paths : panel, h("p", { class: "quiet" }, message))).finally(again);
   return (declared) => {
     polled = Boolean(declared.poolers || declared.dns);
-    load();
+    if (polled || panel) load();
+    else show(paths);
   };
 }
 

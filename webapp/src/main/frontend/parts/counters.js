@@ -3,17 +3,21 @@
 import { h } from "../lib/dom.js";
 import { bytes, duration, millis } from "../lib/format.js";
 import { running } from "../lib/incidents.js";
+import { asOf } from "../lib/past.js";
 import { clusterLook, nodeLook } from "../lib/words.js";
 
 export function counters(state) {
   const nodes = state.clusters.flatMap((cluster) => cluster.nodes);
   const of = (tones) => nodes.filter((node) => tones.includes(nodeLook(node.state).tone));
-  const healthy = state.clusters.filter((cluster) => clusterLook(cluster).tone === "good").length;
+  const healthy = state.clusters.filter((cluster) => clusterLook({ ...cluster, readiness: null }).tone === "good").length;
+  const ready = state.clusters.filter((cluster) => cluster.readiness?.now && !cluster.paused).length;
+  const managed = state.clusters.filter((cluster) => !cluster.readiness?.watched_only && cluster.diagnosis.kind !== "FOLLOWING").length;
   const open = state.incidents.filter(running).length;
   const last = state.incidents.find(({ rto_ms: rto }) => rto !== null);
   const paused = state.clusters.filter((cluster) => cluster.paused).length;
   return [
     paused > 0 && counter("Clusters paused", number(paused), "no failover", "warning"),
+    !asOf() && managed > 0 && counter("Ready for failover", number(ready), `of ${number(managed)}`, ready < managed && "warning"),
     counter("Clusters healthy", number(healthy), `of ${number(state.clusters.length)}`, healthy < state.clusters.length && "warning"),
     counter("Nodes serving", number(of(["primary", "good"]).length), `of ${number(nodes.length)}`),
     unwell("Nodes with warnings", of(["warning", "stale", "unknown"]), "warning"),
@@ -31,7 +35,7 @@ function unwell(name, nodes, tone) {
 }
 
 const number = (value) => value.toLocaleString("en");
-const most = (nodes, field) => nodes.reduce((max, node) => Math.max(max, node[field] ?? 0), 0);
+const most = (nodes, field) => nodes.reduce((max, node) => (node[field] === null ? max : Math.max(max, node[field])), null);
 
 const counter = (name, value, detail, tone) =>
   h(

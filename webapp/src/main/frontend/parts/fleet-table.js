@@ -1,28 +1,32 @@
 // Rows of the overview's cluster table.
 
 import { h } from "../lib/dom.js";
-import { bytes, duration, time } from "../lib/format.js";
+import { bytes, duration, since } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { clusterPath, path } from "../lib/links.js";
+import { clusterPath } from "../lib/links.js";
 import { clusterLook, nodeLook, PAUSED } from "../lib/words.js";
 import { tags } from "./tags.js";
+import { protectionLook } from "./verdict.js";
 
-export function clusterRow(cluster, now) {
-  const look = clusterLook(cluster);
+/** A sparkline spans at least 1 MB, so that a few bytes of lag do not look like a spike. */
+const MIN_SCALE_BYTES = 2 ** 20;
+
+/** @param trend the cluster's item of GET /trends, if it is loaded */
+export function clusterRow(cluster, trend, now) {
+  const health = clusterLook({ ...cluster, readiness: null });
   const primary = cluster.nodes.find(({ name }) => name === cluster.primary);
   const standbys = cluster.nodes.filter((node) => node !== primary);
   const most = (field) => standbys.reduce((max, node) => (node[field] === null ? max : Math.max(max ?? 0, node[field])), null);
   return h(
     "tr",
-    { class: `row-${look.tone}`, "data-cluster": cluster.name, "data-diagnosis": cluster.diagnosis.kind },
+    { class: `row-${clusterLook(cluster).tone}`, "data-cluster": cluster.name, "data-diagnosis": cluster.diagnosis.kind },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster.name) }, cluster.name)),
-    h("td", { "data-label": "State", title: cluster.diagnosis.evidence }, cluster.paused && look !== PAUSED && badge(PAUSED), badge(look)),
-    h("td", { "data-label": "Primary" }, primary ? [h("span", null, primary.name), " ", h("code", { class: "quiet" }, primary.region)] : "none"),
-    h("td", { "data-label": "Standbys" }, streaming(standbys)),
-    h("td", { class: "number", "data-label": "Lag" }, bytes(most("lag_bytes"))),
-    h("td", { class: "number", "data-label": "Delay" }, duration(most("lag_ms"))),
-    h("td", { class: "number", "data-label": "Term" }, String(cluster.term)),
-    h("td", { class: "number", "data-label": "Since" }, time(cluster.since, now)),
+    h("td", { class: "now-only", "data-label": "Protection", "data-wide": true }, badge(protectionLook(cluster))),
+    h("td", { "data-label": "State", title: cluster.diagnosis.evidence }, cluster.paused && health !== PAUSED && badge(PAUSED), badge(health)),
+    h("td", { "data-label": "Primary" }, primary ? h("span", null, primary.name, " ", h("code", { class: "quiet" }, primary.region)) : "none"),
+    h("td", { "data-label": "Standbys", "data-wide": true }, h("span", null, streaming(standbys), h("span", { class: "quiet" }, mode(standbys)))),
+    h("td", { class: "number", "data-label": "Lag", "data-wide": true }, h("span", null, most("lag_bytes") === null ? "–" : `${bytes(most("lag_bytes"))} · ${duration(most("lag_ms"))}`, trend && sparkline(trend.lag_bytes))),
+    h("td", { class: "number now-only", "data-label": "Last drill", "data-wide": true }, lastDrill(trend, now)),
     h("td", { class: "tags-cell", "data-label": "Tags", "data-wide": "true" }, cluster.tags?.length > 0 ? h("span", { class: "tags" }, tags(cluster.tags)) : "none"),
   );
 }
@@ -33,12 +37,22 @@ function streaming(standbys) {
   return good === standbys.length ? `${good} streaming` : h("b", { class: "doubt" }, `${good} of ${standbys.length} streaming`);
 }
 
-export const noCluster = () => [
-  "No clusters yet. ",
-  h("a", { href: path("/inventory/clusters/discover") }, "Discover one"),
-  " from any of its nodes, ",
-  h("a", { href: path("/inventory/import") }, "import an inventory"),
-  ", or ",
-  h("a", { href: path("/inventory/clusters/new") }, "enter one manually"),
-  ".",
-];
+function mode(standbys) {
+  const states = standbys.map((node) => node.sync_state).filter(Boolean);
+  return states.length > 0 && (states.some((state) => state === "sync" || state === "quorum") ? ", sync" : ", async");
+}
+
+function lastDrill(trend, now) {
+  if (!trend?.history_available) return "–";
+  return trend.last_drill_at ? since(trend.last_drill_at, now) : "never";
+}
+
+/** Intervals without a measurement are gaps, not zeros. */
+function sparkline(values) {
+  const known = values.filter((value) => value !== null);
+  const peak = Math.max(0, ...known);
+  const y = (value) => (18 - (16 * value) / Math.max(peak, MIN_SCALE_BYTES)).toFixed(1);
+  const line = values.map((value, at) => (value === null ? "" : `${at === 0 || values[at - 1] === null ? "M" : "L"}${at * 4} ${y(value)}h2`)).join("");
+  const title = known.length > 0 ? `Highest lag in the last 10 minutes: ${bytes(peak)}` : "No lag was measured in the last 10 minutes";
+  return h("svg", { class: "sparkline", viewBox: `0 0 ${values.length * 4} 20`, role: "img" }, h("title", null, title), h("path", { d: line }));
+}

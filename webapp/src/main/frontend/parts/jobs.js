@@ -3,8 +3,10 @@
 import { h, on, show } from "../lib/dom.js";
 import { moment } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { ask, path } from "../lib/links.js";
+import { ask } from "../lib/links.js";
 import { mayAct, mayChange } from "../lib/rights.js";
+import { JOB_KINDS } from "../lib/situation.js";
+import { actionLink } from "./action-link.js";
 import { JobAction, Rebuild, Restart, RetryRejoin } from "./job-dialogs.js";
 
 const ACTIVE_POLL_MS = 1_000;
@@ -12,7 +14,6 @@ const ACTIVE_POLL_MS = 1_000;
 const IDLE_POLL_MS = 30_000;
 const FINISHED_VISIBLE_MS = 86_400_000;
 const DIALOGS = { restart: Restart, rebuild: Rebuild, rejoin: RetryRejoin, cancel: JobAction, resume: JobAction };
-const KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
 const LOOKS = {
   PENDING: { word: "Pending", icon: "empty", tone: "idle" },
   RUNNING: { word: "Running", icon: "starting", tone: "primary" },
@@ -41,7 +42,12 @@ export class Jobs {
   constructor(holder, soon) {
     this.#holder = holder;
     this.#soon = soon;
-    on("click", "[data-job-action]", ({ dataset, value }) => this.open(this.#cluster, dataset.jobAction, value), holder);
+    on("click", "[data-job-action]", ({ dataset, value }) => this.open(this.#cluster, dataset.jobAction, value));
+  }
+
+  /** The latest job of each kind. */
+  get latest() {
+    return this.#jobs.filter((job) => job === this.#jobs.find(({ kind }) => kind === job.kind));
   }
 
   /** @param value the name of a node, or the id of a job */
@@ -62,16 +68,14 @@ export class Jobs {
       this.#load();
     }
     const operator = mayAct(cluster.name);
-    const visible = this.#jobs
-      .filter((job) => job === this.#jobs.find(({ kind }) => kind === job.kind))
-      .filter(({ state, ended_at: ended }) => !ended || state === "FAILED" || now - Date.parse(ended) < FINISHED_VISIBLE_MS);
+    const visible = this.latest.filter(({ state, ended_at: ended }) => !ended || state === "FAILED" || now - Date.parse(ended) < FINISHED_VISIBLE_MS);
     show(
       this.#holder,
       this.#error && h("p", { class: "quiet" }, this.#error),
-      h("ul", { "data-key": "versions" }, this.#versions.map((node) => version(node, operator && !active && node.node !== cluster.primary, now))),
+      h("ul", { "data-key": "versions" }, this.#versions.map((node) => version(node, now))),
       operator && !active && h("div", { class: "buttons", "data-key": "buttons" },
         button("restart", null, "Rolling restart …"),
-        mayChange() && h("a", { class: "button", href: path(`/inventory/clusters/${encodeURIComponent(cluster.name)}/nodes/new`), title: "For a host that you have prepared. Otherwise run: failover setup HOST --standby-of CLUSTER" }, "Add a standby")),
+        mayChange() && actionLink(cluster.name, { inventory: "/standby", word: "Add a standby" })),
       visible.map((job) => progress(job, operator, now)),
     );
   }
@@ -96,9 +100,9 @@ export class Jobs {
   }
 }
 
-const button = (action, value, text, label) => h("button", { type: "button", class: "button", "data-job-action": action, value, "aria-label": label }, text);
+const button = (action, value, text) => h("button", { type: "button", class: "button", "data-job-action": action, value }, text);
 
-const version = ({ node, version: number, started_at: started, pending_restart: pending, error }, rebuildable, now) =>
+const version = ({ node, version: number, started_at: started, pending_restart: pending, error }, now) =>
   h(
     "li",
     { "data-key": `version-${node}`, "data-version": node },
@@ -106,14 +110,13 @@ const version = ({ node, version: number, started_at: started, pending_restart: 
     number && [h("span", null, `PostgreSQL ${number}`), h("span", { class: "quiet" }, `started ${moment(started, now)}`)],
     pending.length > 0 && [badge(PENDING_RESTART), h("span", null, pending.map(({ name, value, new_value: next }) => `${name}: ${value} → ${next ?? "unknown"}`).join(", "))],
     error && h("span", null, error),
-    rebuildable && button("rebuild", node, "Rebuild …", `Rebuild ${node}`),
   );
 
 const progress = ({ id, kind, state, reason, requested_by: by, requested_at: at, detail, copy, steps }, operator, now) =>
   h(
     "article",
     { "data-key": id, "data-job": kind },
-    h("header", null, h("h3", null, KINDS[kind]), badge(LOOKS[state]), h("span", { class: "quiet" }, `${by.name}, ${moment(at, now)}: ${reason}`),
+    h("header", null, h("h3", null, JOB_KINDS[kind]), badge(LOOKS[state]), h("span", { class: "quiet" }, `${by.name}, ${moment(at, now)}: ${reason}`),
       operator && h("span", { class: "buttons" }, state === "FAILED" && button("resume", id, "Resume job …"), ["RUNNING", "FAILED"].includes(state) && button("cancel", id, "Cancel job …"))),
     h("p", { "aria-live": "polite" }, detail),
     copy && h("progress", { "aria-label": "Base backup", max: copy.bytes_total, value: copy.bytes_total && copy.bytes_done }),

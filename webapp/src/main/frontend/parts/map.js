@@ -8,7 +8,7 @@ import { CanvasRenderer } from "echarts/renderers";
 import land from "#land";
 import { colour, onTheme } from "../lib/colours.js";
 import { h } from "../lib/dom.js";
-import { project, unproject } from "../lib/earth.js";
+import { boundsOf, project, unproject } from "../lib/earth.js";
 import { plural } from "../lib/format.js";
 import { regionPath } from "../lib/links.js";
 
@@ -65,7 +65,7 @@ export class WorldMap {
   }
 
   #draw() {
-    this.#chart.setOption({ animation: false, tooltip: tooltip(), geo: world(), series: [this.#lines(), this.#points()] });
+    this.#chart.setOption({ animation: false, tooltip: tooltip(), geo: world(this.#regions), series: [this.#lines(), this.#points()] });
   }
 
   #points() {
@@ -122,7 +122,14 @@ function besides(region, all) {
   return crowded || region.longitude > 100 ? "left" : "right";
 }
 
-const world = () => ({
+/** Fits the regions that have nodes, or all regions if none has. */
+function bounds(regions) {
+  const inUse = regions.filter(({ nodes }) => nodes.length > 0);
+  return boundsOf((inUse.length > 0 ? inUse : regions).map(({ region }) => region));
+}
+
+const world = (regions) => ({
+  boundingCoords: bounds(regions), preserveAspect: true,
   map: "land", projection: { project, unproject }, silent: true, left: 8, right: 8, top: 8, bottom: 8,
   itemStyle: { areaColor: colour("land"), borderColor: colour("land"), borderWidth: 0.5 },
 });

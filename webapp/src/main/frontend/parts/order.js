@@ -246,9 +246,9 @@ export class Order {
     const allowed = this.#allowed();
     return [
       h("p", null, badge(allowed ? { word: "Ready to run", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "in the current state")),
+      decision.loss && h("p", { class: decision.loss_excluded === false ? "doubt" : "quiet" }, decision.loss),
       // The reasons for a refusal are listed with the blockers.
       allowed && decision.would_promote && h("p", { class: "quiet" }, decision.reason),
-      allowed && decision.loss && h("p", { class: decision.loss_excluded === false ? "doubt" : "quiet" }, decision.loss),
       ...(list("Blocked by", this.#obstacles(), (obstacle) => this.#obstacle(obstacle)) || []),
       // LSNs change constantly, so screen readers must not announce them.
       h("div", { "aria-live": "off" }, list("Candidates (best first)", decision.candidates, candidate)),

@@ -3,8 +3,9 @@
 import { h, on } from "../lib/dom.js";
 import { ended, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { clusterPath, path } from "../lib/links.js";
-import { mayAct, mayChange } from "../lib/rights.js";
+import { clusterPath } from "../lib/links.js";
+import { fixFor } from "../lib/situation.js";
+import { actionLink } from "./action-link.js";
 import { verdictLook } from "./verdict.js";
 
 const SEVERITY = {
@@ -17,22 +18,14 @@ const SEVERITY = {
   UNVERIFIED: { word: "Not verified", icon: "unknown", tone: "unknown" },
 };
 
-/** Findings about a node that needs an operator now. They are shown outside the collapsed list. */
-const URGENT = new Set(["rejoin-failed", "standby-diverged", "wal-gone", "host-access", "host-script", "host-sudo", "replication-login", "rewind-login", "load-balancer-incomplete"]);
-
-/** The collapsed findings below the verdict on the cluster page. */
-export const readiness = (item) => [
-  item.findings.some(isUrgent) && findings({ ...item, findings: item.findings.filter(isUrgent), unverified: [] }, true),
-  h("details", { "data-key": "readiness", "data-ready": String(item.ready) }, h("summary", null, "Readiness checks", count(item)), findings(item, true)),
-];
+/** The findings on a cluster's readiness tab. */
+export const readiness = (item) => [h("h2", null, "Readiness checks", count(item)), findings(item, true)];
 
 /** The verdict and expanded findings on the inventory page. */
 export const listed = (item) => [
   h("p", { "data-key": "state" }, badge(verdictLook(item)), " ", ended(item.verdict.reason)),
   findings(item, false),
 ];
-
-const isUrgent = ({ check }) => URGENT.has(check);
 
 const count = ({ findings: all, unverified = [], ready }) =>
   h("span", { class: "quiet" }, ready === null ? " not run yet" : ` ${plural(all.length, "finding")} in the last run`, unverified.length > 0 && "; some checks could not run");
@@ -41,31 +34,12 @@ const count = ({ findings: all, unverified = [], ready }) =>
 const findings = ({ cluster, findings: all, unverified = [] }, forms) =>
   h("ul", { class: "findings", "data-key": "findings" }, [...all, ...unverified.map((check) => ({ ...check, severity: "UNVERIFIED" }))].map((found) => finding(found, help(found, cluster, forms))));
 
-/** Findings that a dialog on the cluster page fixes, with the button label. */
-const DIALOGS = {
-  "commits-wait": ["commit-alone", () => "Commit without a standby …"],
-  "rejoin-failed": ["rejoin", () => "Retry now …"],
-  "standby-diverged": ["rebuild", (node) => `Rebuild ${node} …`],
-  "wal-gone": ["rebuild", (node) => `Rebuild ${node} …`],
-  "held-elsewhere": ["take-over", () => "Take over …"],
-  "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
-};
-/** Findings that are fixed in the inventory. */
-const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
-
 /** Returns a link to the fix; false if there is none or the user lacks the permission. */
-function help({ check, node }, cluster, forms) {
-  const inventory = `/inventory/clusters/${encodeURIComponent(cluster)}`;
-  if (Object.hasOwn(DIALOGS, check)) {
-    const [does, word] = DIALOGS[check];
-    return mayAct(cluster) && way(`${clusterPath(cluster)}?do=${does}${node ? `&node=${encodeURIComponent(node)}` : ""}`, word(node));
-  }
-  if (!forms || !mayChange(cluster)) return false;
-  if (check === "password-refused") return way(path(`${inventory}/nodes/${encodeURIComponent(node)}`), `Update the password of ${node} …`);
-  return DECLARED.has(check) && way(path(inventory), "Change it in the inventory …");
+function help(found, cluster, forms) {
+  const fix = fixFor(found);
+  const link = fix && (forms || fix.does) && actionLink(cluster, fix);
+  return Boolean(link) && h("div", null, link);
 }
-
-const way = (to, word) => h("div", null, h("a", { class: "button", href: to }, word));
 
 /** A blocked standby does not prevent a failover to another one. */
 const severityLook = (severity, node) =>

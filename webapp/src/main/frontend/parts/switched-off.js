@@ -47,13 +47,14 @@ const told = (all, look, word, now) => [
 
 function notice(off, look, now) {
   const { cluster, node, since } = off;
+  const byJob = off.by?.kind === "rule" && off.by.name === "maintenance-job";
   const [does, word] = node ? [`maintenance&node=${encodeURIComponent(node)}`, "End maintenance …"] : ["pause", "Resume …"];
   return h(
     "p",
     { class: "notice", "data-key": `${cluster} ${node ?? ""}`, [node ? "data-maintained" : "data-paused"]: node ?? cluster },
     badge(look),
-    h("span", null, h("a", { href: clusterPath(cluster) }, node ?? cluster), node ? ` of ${cluster}: in maintenance` : " has automatic failover paused", since && [" since ", time(since, now)], ", ", ...end(off, now)),
-    mayAct(cluster) && h("a", { class: "button", href: `${clusterPath(cluster)}?do=${does}` }, word),
+    h("span", null, h("a", { href: clusterPath(cluster) }, node ?? cluster), node ? ` of ${cluster}: in maintenance` : " has automatic failover paused", since && [" since ", time(since, now)], ", ", ...(byJob ? [`for a job: ${off.reason}`] : end(off, now))),
+    !byJob && mayAct(cluster) && h("a", { class: "button", href: `${clusterPath(cluster)}?do=${does}` }, word),
   );
 }
 

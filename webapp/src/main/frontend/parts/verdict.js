@@ -1,8 +1,9 @@
-// The cluster's failover verdict, with a countdown while a failover is delayed.
+// The cluster's failover verdict, its problems and the recommended action.
 
 import { h } from "../lib/dom.js";
 import { duration, ended } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
+import { actionLink } from "./action-link.js";
 
 const LOOKS = {
   CHECKING: { word: "Checking", icon: "unknown", tone: "unknown" },
@@ -22,21 +23,45 @@ export function verdictLook({ verdict: { state }, needs_somebody: attention, unv
   return LOOKS[state] ?? LOOKS.CHECKING;
 }
 
+/** Returns a short form of the verdict, from the summary in the live state. */
+export function protectionLook({ readiness, paused, diagnosis }) {
+  if (readiness?.watched_only || diagnosis.kind === "FOLLOWING") return LOOKS.MONITOR_ONLY;
+  if (!readiness) return LOOKS.CHECKING;
+  if (paused || !readiness.now) return { ...LOOKS.NOT_READY, word: "Not protected" };
+  if (readiness.needs_somebody) return { word: "Ready, with warnings", icon: "warning", tone: "warning" };
+  return readiness.unverified > 0 ? { word: "Ready, not verified", icon: "unknown", tone: "idle" } : LOOKS.READY;
+}
+
 const seconds = (ms) => duration(Math.ceil(ms / 1000) * 1000);
 
 /**
- * Renders the verdict.
+ * Renders the verdict. The recommendation follows the first problem, so that both fit on a phone's first screen.
+ * @param item the readiness response, or null while it loads
  * @param ageMs the time since the item was received
- * @param action the first step for an operator, { does, word, node }; null if the user may not operate the cluster
+ * @param problems the result of problemsOf
  */
-export function verdict(item, ageMs, action) {
-  const { state, reason, acts_in_ms: delay } = item.verdict;
-  const waiting = state === "WAITING";
-  const offered = action && (waiting ? { does: "failover", word: "Fail over now" } : ["ACTION_REQUIRED", "UNCONFIRMED"].includes(state) && action);
-  return [
-    h("p", { "data-key": "state", "data-verdict": state, role: "status" }, badge(verdictLook(item))),
-    waiting && h("p", { "data-key": "countdown", role: "timer" }, h("b", null, delay > ageMs ? `Automatic failover in ${seconds(delay - ageMs)}` : "Automatic failover is due")),
-    offered && h("button", { type: "button", class: "button danger", "data-key": "action", "data-do": offered.does, "data-node": offered.node }, offered.word),
-    h("p", { "data-key": "reason", class: "reason" }, /^[a-z]/.test(reason) && "Reason: ", ended(reason), state === "READY" && delay > 0 && ` The policy would delay the failover by ${seconds(delay)}.`),
-  ].filter(Boolean);
+export function verdict(cluster, item, ageMs, [first, ...others]) {
+  const action = first?.action && actionLink(cluster, first.action, first.key === "unverified" ? "button" : "button strong");
+  const advice = first ? first.advice : item?.verdict.state === "READY" && "No action is needed.";
+  const summary = item ? state(item, ageMs) : [];
+  const recommendation = [
+    first && !item?.verdict.reason.includes(first.cause) && problem(first),
+    (advice || action) && h("div", { class: "next-step", "data-key": "next" }, action, advice && h("p", null, advice)),
+  ];
+  // A green verdict must not be the headline while data is lost or a job has failed.
+  const problemLeads = item?.verdict.state === "READY" && first?.look?.tone === "failed";
+  const isLoss = ({ key }) => key === "data-loss";
+  const rest = [...others.filter(isLoss).map((loss) => problem(loss, actionLink(cluster, loss.action, null))), ...others.filter((other) => !isLoss(other)).map((other) => problem(other))];
+  return [...(problemLeads ? [...recommendation, ...summary] : [...summary, ...recommendation]), ...rest].filter(Boolean);
 }
+
+function state(item, ageMs) {
+  const { state: name, reason, acts_in_ms: delay } = item.verdict;
+  return [
+    h("p", { class: "state", "data-key": "state", "data-verdict": name, role: "status" }, badge(verdictLook(item))),
+    name === "WAITING" && h("p", { "data-key": "countdown", role: "timer" }, h("b", null, delay > ageMs ? `Automatic failover in ${seconds(delay - ageMs)}` : "Automatic failover is due")),
+    h("p", { "data-key": "reason", class: "reason" }, /^[a-z]/.test(reason) && "Reason: ", ended(reason), name === "READY" && delay > 0 && ` The policy would delay the failover by ${seconds(delay)}.`),
+  ];
+}
+
+const problem = ({ key, look, cause }, link) => look && h("p", { class: "cause", "data-key": key }, badge(look), " ", ended(cause), link && [" ", link]);

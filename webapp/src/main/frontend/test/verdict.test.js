@@ -2,23 +2,53 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { Assessment } from "../lib/assessment.js";
+import { needingAttention, problemsOf } from "../lib/situation.js";
 import { drawn } from "./drawn.js";
 
-const { verdict } = await import("../parts/verdict.js");
+const { protectionLook, verdict } = await import("../parts/verdict.js");
 
-const RESUME = { does: "pause", word: "Resume" };
-const render = (state, ageMs, action) => drawn(verdict({ verdict: { state, reason: "the primary was shut down", acts_in_ms: 30_000 } }, ageMs, action));
-const buttons = (state, action) => render(state, 0, action).with("data-do").map(({ text }) => text);
+const cluster = (kind, more) => ({ name: "shop", primary: "a", nodes: [{ name: "a", state: "PRIMARY" }], diagnosis: { kind, evidence: "observed" }, ...more });
+const DOWN = cluster("PRIMARY_DEAD");
+const HEALTHY = cluster("HEALTHY");
+const LOSS = { id: "1", cluster: "shop", loss_unreviewed: true, old_primary: "b", new_primary: "a", rpo_bytes: 2_048 };
+const JOB = { id: "2", kind: "RESTART", state: "RUNNING", detail: "Restarting b", steps: [{ state: "COMPLETED" }, {}, {}] };
+
+function render(subject, state, { ageMs = 0, findings = [], incidents = [], jobs = [] } = {}) {
+  const item = { verdict: { state, reason: "the primary was shut down", acts_in_ms: 30_000 }, findings };
+  return drawn(verdict("shop", item, ageMs, problemsOf(subject, item, incidents, jobs)));
+}
+const links = (...args) => render(...args).with("href").map(({ text }) => text);
 
 test("a delayed failover shows its reason and counts down between responses", () => {
-  assert.match(render("WAITING", 2_500, null).text, /Automatic failover in 28 s.*the primary was shut down/);
-  assert.match(render("WAITING", 31_000, null).text, /Automatic failover is due/);
+  assert.match(render(DOWN, "WAITING", { ageMs: 2_500 }).text, /Automatic failover in 28 s.*the primary was shut down/);
+  assert.match(render(DOWN, "WAITING", { ageMs: 31_000 }).text, /Automatic failover is due/);
 });
 
-test("only operators get a button, and only when they can help", () => {
-  assert.deepEqual(buttons("WAITING", RESUME), ["Fail over now"]);
-  assert.deepEqual(buttons("ACTION_REQUIRED", RESUME), ["Resume"]);
-  assert.deepEqual([buttons("WAITING", null), buttons("READY", RESUME), buttons("IN_PROGRESS", RESUME)], [[], [], []]);
+test("only operators get a button, and only when they can help", (t) => {
+  assert.deepEqual(links(DOWN, "WAITING"), ["Fail over now"]);
+  assert.deepEqual(links({ ...DOWN, paused: true }, "ACTION_REQUIRED"), ["Resume automatic actions …"]);
+  assert.deepEqual([links(HEALTHY, "READY"), links(DOWN, "IN_PROGRESS")], [[], []]);
+  const { dataset } = globalThis.document.documentElement;
+  t.after(() => (dataset.grants = "admin"));
+  dataset.grants = "viewer";
+  assert.deepEqual(links(DOWN, "WAITING"), []);
+});
+
+test("a failed rejoin comes before the job that waits for it", () => {
+  const findings = [{ check: "rejoin-failed", node: "b", consequence: "b could not rejoin: no password." }];
+  assert.match(render(HEALTHY, "NOT_READY", { findings, jobs: [JOB] }).text, /no password.*Retry now.*step 2 of 3 Restarting b/);
+  assert.deepEqual(links(HEALTHY, "READY", { jobs: [{ ...JOB, state: "FAILED" }] }), ["Resume job …"]);
+});
+
+test("unreviewed data loss is the headline of a ready cluster, and follows an outage", () => {
+  assert.match(render(HEALTHY, "READY", { incidents: [LOSS] }).text, /^Data lost.*at least 2/);
+  assert.deepEqual(links(DOWN, "ACTION_REQUIRED", { incidents: [LOSS] }), ["Fail over …", "Review data loss"]);
+  assert.deepEqual(needingAttention([HEALTHY, { ...HEALTHY, name: "other" }], [LOSS]), [HEALTHY]);
+});
+
+test("protection is green only if every check ran and passed", () => {
+  const tone = (readiness) => protectionLook({ ...HEALTHY, readiness }).tone;
+  assert.deepEqual([{ now: true }, { now: true, unverified: 1 }, { now: true, needs_somebody: true }, { now: false }, null].map(tone), ["good", "idle", "warning", "warning", "unknown"]);
 });
 
 test("a late response for an earlier cluster state is discarded", async () => {

@@ -49,7 +49,7 @@ final class BadAddressesIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#past-notice")).containsText("must be a time");
     dashboardBrowser.find("[data-do=now]").click();
     assertThat(dashboardBrowser.find("#past-notice")).hasCount(0);
-    assertThat(dashboardBrowser.find("#nodes-table tbody tr")).hasCount(3);
+    assertThat(dashboardBrowser.find("[data-box]")).hasCount(3);
   }
 
   @Test

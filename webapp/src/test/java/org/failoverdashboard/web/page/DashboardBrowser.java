@@ -4,7 +4,9 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -92,6 +94,38 @@ final class DashboardBrowser implements AutoCloseable {
 
   Locator find(String selector) {
     return page.locator(selector);
+  }
+
+  /** Switches to a tab of the cluster page. */
+  void openTab(String label) {
+    find("#tabs a:text-is('" + label + "')").click();
+    assertThat(find("#tabs [aria-current=page]")).hasText(label);
+    awaitLive();
+  }
+
+  /** Starts an action of the cluster page. All but the switchover are in the menu. */
+  void startAction(String action) {
+    find("#actions summary").click();
+    find("#actions [data-do=" + action + "]").click();
+  }
+
+  /** Checks that elements are fully visible without scrolling, in both sizes and themes. */
+  void assertOnFirstScreen(String name, String... selectors) {
+    for (int[] size : new int[][] {{390, 844}, {1_440, 900}}) {
+      page.setViewportSize(size[0], size[1]);
+      for (String selector : selectors) {
+        assertThat(find(selector).first()).isInViewport(new IsInViewportOptions().setRatio(0.99));
+      }
+      Assertions.assertThat(page.evaluate("window.scrollY")).isEqualTo(0);
+      Assertions.assertThat(scrollsSideways()).as(name + " is too wide").isFalse();
+      for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+        Path file =
+            SCREENSHOTS.resolve("first-screen-%s-%d-%s.png".formatted(name, size[0], scheme));
+        page.screenshot(new Page.ScreenshotOptions().setPath(file));
+      }
+    }
+    Assertions.assertThat(violations()).as(name).isEmpty();
   }
 
   /** A field or a button of the form that the server drew. */

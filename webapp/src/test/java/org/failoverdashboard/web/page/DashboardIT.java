@@ -68,7 +68,7 @@ final class DashboardIT extends BrowserFaultTestBase {
   @Test
   @Tag("slow")
   void clusterPageShowsNewPrimaryAndRejoinedStandby() {
-    dashboardBrowser.signIn("/clusters/catalog");
+    dashboardBrowser.signIn("/clusters/catalog/replication");
     assertThat(nodes("STREAMING")).hasCount(1);
     page.evaluate("window.sameDocument = true");
 
@@ -79,8 +79,6 @@ final class DashboardIT extends BrowserFaultTestBase {
     assertThat(nodes("PRIMARY")).hasCount(1);
     assertThat(node(killed)).hasAttribute("data-state", "STREAMING");
     assertThat(node(killed).locator("[data-label='Flushed']")).containsText("0/");
-    assertThat(dashboardBrowser.find("[data-box='" + killed.name() + "']"))
-        .containsText("Streaming");
     assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -197,7 +195,12 @@ final class DashboardIT extends BrowserFaultTestBase {
     dashboardBrowser.signIn("/").awaitLive();
 
     for (String path :
-        List.of("/clusters/nobody", "/regions/nowhere", "/incidents/1", "/no-such-page")) {
+        List.of(
+            "/clusters/nobody",
+            "/clusters/orders/no-tab",
+            "/regions/nowhere",
+            "/incidents/1",
+            "/no-such-page")) {
       assertThat(page.navigate(path).status()).as(path).isEqualTo(404);
       assertThat(dashboardBrowser.find("h1")).containsText("There is no");
       dashboardBrowser.find(".missing a").click();
@@ -262,7 +265,7 @@ final class DashboardIT extends BrowserFaultTestBase {
   @Test
   @Tag("slow")
   void chartsBackfillAfterReconnect() {
-    dashboardBrowser.signIn("/clusters/orders").awaitLive();
+    dashboardBrowser.signIn("/clusters/orders/replication").awaitLive();
     assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
 
     page.context().setOffline(true);
@@ -281,7 +284,7 @@ final class DashboardIT extends BrowserFaultTestBase {
 
     page.waitForResponse(
         answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
-        () -> dashboardBrowser.signIn("/clusters/orders"));
+        () -> dashboardBrowser.signIn("/clusters/orders/replication"));
 
     assertThat(dashboardBrowser.errors()).isEmpty();
   }

@@ -11,26 +11,21 @@ import org.junit.jupiter.api.Test;
 /** Tests that empty states suggest a next step. */
 final class EmptyPagesIT extends BrowserTestBase {
   @Test
-  void emptyOverviewLinksToInventoryForms() {
+  void emptyOverviewShowsSetupChecklist() {
     dashboardBrowser.signIn("/incidents").awaitLive();
     String nothing = nothing();
     dashboardBrowser.page().routeWebSocket("**/ws/v1/live**", route -> route.send(nothing));
     dashboardBrowser.open("/").awaitLive();
 
-    assertThat(dashboardBrowser.find("#no-region")).containsText("No regions yet");
-    assertThat(dashboardBrowser.find("#clusters-rest")).containsText("No clusters yet");
-    assertThat(dashboardBrowser.find("#recent")).containsText("No incidents yet");
-    assertThat(dashboardBrowser.find("#events")).containsText("No events yet");
+    assertThat(dashboardBrowser.find("#setup li:visible")).hasCount(4);
+    assertThat(dashboardBrowser.find("#map")).isHidden();
     dashboardBrowser.screenshot("overview-empty");
     assertThat(dashboardBrowser.violations()).isEmpty();
-    for (String next : List.of("Discover one", "import an inventory", "enter one manually")) {
+    for (String next : List.of("Discover a cluster", "import an inventory", "enter one manually")) {
       dashboardBrowser.open("/").awaitLive();
-      dashboardBrowser.find("#clusters-rest a:text-is('" + next + "')").click();
+      dashboardBrowser.find("#setup a:text-is('" + next + "')").click();
       assertThat(dashboardBrowser.find("[id='form']")).isVisible();
     }
-    dashboardBrowser.open("/").awaitLive();
-    dashboardBrowser.find("#no-region a").first().click();
-    assertThat(dashboardBrowser.find("h1")).containsText("New region");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

@@ -26,6 +26,10 @@ final class EveryPageIT {
   static {
     LIVE.put("overview", "/");
     LIVE.put("cluster", "/clusters/orders");
+    LIVE.put("cluster-replication", "/clusters/orders/replication");
+    for (String tab : List.of("readiness", "clients", "history", "settings")) {
+      PAGES.put("cluster-" + tab, "/clusters/orders/" + tab);
+    }
     LIVE.put("region", "/regions/eu-central-1");
     LIVE.put("incidents", "/incidents");
     LIVE.put("kiosk", "/?kiosk");
@@ -42,6 +46,10 @@ final class EveryPageIT {
     PAGES.put("inventory-node", "/inventory/clusters/orders/nodes/orders-us-east-1");
     PAGES.put("inventory-discover", "/inventory/clusters/discover");
     PAGES.put("inventory-import", "/inventory/import");
+    PAGES.put("inventory-pooler", "/inventory/clusters/orders/clients?edit=pooler");
+    PAGES.put("inventory-dns", "/inventory/clusters/orders/clients?edit=dns");
+    PAGES.put("inventory-standby", "/inventory/clusters/orders/standby");
+    PAGES.put("alert-settings", "/settings/alerts");
     PAGES.put("access", "/access");
     PAGES.put("access-keys", "/access/keys");
     PAGES.put("access-person", "/access/people/new");

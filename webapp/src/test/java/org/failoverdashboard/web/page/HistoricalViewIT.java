@@ -174,7 +174,7 @@ final class HistoricalViewIT {
     assertThat(reader().find("#past-notice")).containsText("Europe/Berlin");
     assertThat(reader().find("#badges")).containsText("Primary down");
     assertThat(reader().find("#actions button")).hasCount(0);
-    assertThat(reader().find("#what-if-details")).isHidden();
+    assertThat(reader().find("#verdict")).isHidden();
     reader().inspect("cluster-past");
     reader().find(".branches a").first().click();
     assertThat(reader().page()).hasURL(Pattern.compile(".*/regions/.*at=.*"));

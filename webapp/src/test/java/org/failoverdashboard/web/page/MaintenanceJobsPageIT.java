@@ -46,7 +46,8 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
                 .contains("has already been removed"));
 
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
-    page.getByLabel("Rebuild " + standby.name()).click();
+    page.getByLabel("Actions for " + standby.name()).click();
+    page.locator(".menu[open] [data-do=rebuild]").click();
     submit("is replaced with a copy", "REBUILD");
 
     assertThat(standby.streamsFrom(primary)).isTrue();

@@ -102,7 +102,9 @@ final class OnCallIT extends BrowserFaultTestBase {
       everywhere("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
-      assertThat(dashboardBrowser.find("#incidents")).not().containsText("Action required");
+      assertThat(dashboardBrowser.find("#verdict [data-verdict]"))
+          .not()
+          .containsText("Action required");
       dashboardBrowser.open(incident + "/report");
       assertThat(dashboardBrowser.find("#summary-title"))
           .hasText(
@@ -148,8 +150,11 @@ final class OnCallIT extends BrowserFaultTestBase {
     dialog("switchover").locator("[data-do=order]").click();
 
     assertThat(dialog("switchover").locator("[data-state=COMPLETED]")).isVisible();
-    assertThat(dashboardBrowser.find("#nodes-table tr[data-node='" + last + "']"))
+    assertThat(dashboardBrowser.find("[data-box='" + last + "']"))
         .hasAttribute("data-state", "PRIMARY");
+    dashboardBrowser.open("/");
+    assertThat(dashboardBrowser.find("tr[data-cluster=orders] [data-label='Last drill'] time"))
+        .isVisible();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -164,15 +169,16 @@ final class OnCallIT extends BrowserFaultTestBase {
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
       Locator row = dashboardBrowser.find("tr[data-cluster=catalog]");
-      assertThat(row.locator("[data-label=State]")).hasText("Cannot fail over");
-      assertThat(dashboardBrowser.find("#counters [data-key='Clusters healthy']"))
+      assertThat(row.locator("[data-label=Protection]")).hasText("Not protected");
+      assertThat(dashboardBrowser.find("#attention [data-key=catalog]")).containsText("paused");
+      assertThat(dashboardBrowser.find("#counters [data-key='Ready for failover']"))
           .containsText("1 of 2");
       everywhere("on-call-not-ready", row.locator("[data-label=State] .badge"));
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
-    assertThat(dashboardBrowser.find("tr[data-cluster=catalog] [data-label=State]"))
-        .hasText("Healthy");
+    assertThat(dashboardBrowser.find("tr[data-cluster=catalog] [data-label=Protection]"))
+        .containsText("Ready");
   }
 
   @Test
@@ -183,7 +189,8 @@ final class OnCallIT extends BrowserFaultTestBase {
     try {
       dashboardBrowser.signIn("/").awaitLive();
       Locator state = dashboardBrowser.find("tr[data-cluster=far] [data-label=State]");
-      assertThat(state).hasText("Cannot fail over");
+      assertThat(dashboardBrowser.find("tr[data-cluster=far] [data-label=Protection]"))
+          .hasText("Not protected");
       assertThat(state).hasAttribute("title", "far-1 accepts writes and has no standby");
       everywhere("on-call-alone-from-the-start", state.locator(".badge"));
     } finally {
@@ -246,7 +253,9 @@ final class OnCallIT extends BrowserFaultTestBase {
     dialog("pause").locator("[name=reason]").fill("shops have to sell");
     dialog("pause").locator("[type=submit]").click();
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Primary down");
-    assertThat(dashboardBrowser.find("#incidents")).not().containsText("Action required");
+    assertThat(dashboardBrowser.find("#verdict [data-verdict]"))
+        .not()
+        .containsText("Action required");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

@@ -96,7 +96,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
       dashboardBrowser.signIn("/clusters/catalog").awaitLive();
       dead.server().killHost();
       assertThat(dashboardBrowser.find("#badges")).containsText("Primary down");
-      dashboardBrowser.find("#actions [data-do=failover]").click();
+      dashboardBrowser.startAction("failover");
       Locator dialog = page.locator("dialog[data-order=failover]");
       assertBlocked(dialog);
       dialog.locator("[data-do=pause]").click();
@@ -163,9 +163,11 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     dashboardBrowser.screenshot("dialog-maintenance");
     dialog.locator("[type=submit]").click();
     assertThat(row(node)).hasAttribute("data-state", "MAINTENANCE");
+    dashboardBrowser.openTab("History");
     assertThat(dashboardBrowser.find("#events")).containsText("a new disk");
+    dashboardBrowser.openTab("Summary");
 
-    dashboardBrowser.find("#actions [data-do=maintenance]").click();
+    dashboardBrowser.startAction("maintenance");
     assertThat(dialog.locator("[name=node]")).hasValue(node.name());
     assertThat(dialog.locator("[type=submit]")).hasText("End maintenance");
     dialog.locator("[name=reason]").fill("done");
@@ -179,6 +181,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(system.program().client().send("POST", path, aWhile).status()).isEqualTo(200);
     assertThat(row(node)).hasAttribute("data-state", "MAINTENANCE");
     assertThat(row(node)).hasAttribute("data-state", "STREAMING");
+    dashboardBrowser.openTab("History");
     assertThat(dashboardBrowser.find("#events"))
         .containsText("the duration set by admin has expired");
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -236,7 +239,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#actions [data-do=drill]")).hasCount(0);
     declare(before.replaceAll("drills_allowed: false", "drills_allowed: true"));
     try {
-      dashboardBrowser.find("#actions [data-do=drill]").click();
+      dashboardBrowser.startAction("drill");
       Locator dialog = page.locator("dialog[data-order=drill]");
       assertThat(dialog).containsText("Ready to run");
       dialog.locator("[name=reason]").fill("once a month");
@@ -261,7 +264,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     dialog.locator("[type=submit]").click();
     assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
 
-    dashboardBrowser.find("#actions [data-do=pause]").click();
+    dashboardBrowser.startAction("pause");
     hold("orders", "resume");
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
     assertThat(dialog.locator("[type=submit]")).hasText("Resume automatic actions");
@@ -282,12 +285,12 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   private Locator row(LabNode node) {
-    return dashboardBrowser.find("#nodes-table tr[data-node='" + node.name() + "']");
+    return dashboardBrowser.find("[data-box='" + node.name() + "']");
   }
 
   private Locator open(String kind) {
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
-    dashboardBrowser.find("#actions [data-do=" + kind + "]").click();
+    dashboardBrowser.startAction(kind);
     Locator dialog = page.locator("dialog[data-order=" + kind + "]");
     assertThat(dialog).isVisible();
     return dialog;

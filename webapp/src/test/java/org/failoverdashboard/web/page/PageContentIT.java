@@ -83,6 +83,7 @@ final class PageContentIT extends BrowserFaultTestBase {
       dashboardBrowser.screenshot("overview-down");
       screenshotWithoutColours("overview-down-without-colours");
       assertSearchLeadsTo(standby);
+      dashboardBrowser.openTab("Replication");
       assertThat(row(standby).locator("[data-label='Last seen']"))
           .hasText(Pattern.compile("\\d+ s ago|.* min .*ago"));
     } finally {
@@ -117,8 +118,8 @@ final class PageContentIT extends BrowserFaultTestBase {
         .containsText("standby of catalog");
     page.keyboard().press("Enter");
     page.waitForURL("**/clusters/catalog#" + node.name());
-    assertThat(dashboardBrowser.find("tr:target")).hasAttribute("data-node", node.name());
-    assertThat(row(node)).isInViewport();
+    assertThat(dashboardBrowser.find(".box:target")).hasAttribute("data-box", node.name());
+    assertThat(box(node)).isInViewport();
   }
 
   @Test
@@ -132,6 +133,9 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(box(standby)).containsText(Pattern.compile("standby · timeline \\d+"));
     assertThat(dashboardBrowser.find(".branch:has([data-box='" + standby.name() + "']) .told"))
         .containsText("quorum");
+    assertThat(box(standby).locator(".address")).hasText(Pattern.compile(".+:\\d+"));
+
+    dashboardBrowser.openTab("Replication");
     assertThat(row(standby).locator("[data-label='Sync']")).hasText("quorum");
     for (String far : new String[] {"Sent", "Written", "Flushed", "Replayed"}) {
       assertThat(row(standby).locator("[data-label='" + far + "']")).hasText(LSN);
@@ -140,12 +144,14 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(row(standby).locator("[data-label='Delay']"))
         .hasText(Pattern.compile("[\\d.]+ m?s"));
 
-    dashboardBrowser.find("#what-if-details summary").click();
+    dashboardBrowser.openTab("Readiness");
     assertThat(dashboardBrowser.find("#what-if [data-outcome='FAIL_OVER']"))
         .containsText("Best candidate: orders-");
     assertThat(dashboardBrowser.find("#what-if [data-key='risk']"))
         .containsText("no acknowledged commit is lost");
     assertThat(dashboardBrowser.find("#what-if")).containsText("Candidates (best first)");
+
+    dashboardBrowser.openTab("Settings");
     assertThat(dashboardBrowser.find("#policy [data-key='max_loss_bytes']")).containsText("16 MB");
     assertThat(dashboardBrowser.find("#policy [data-key='cool_down_ms']")).containsText("0 ms");
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -155,7 +161,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   void chartsCombineStoredAndLiveSamples() {
     dashboardBrowser.signIn("/incidents").awaitLive();
     Instant opened = system.time().now();
-    dashboardBrowser.open("/clusters/orders").awaitLive();
+    dashboardBrowser.open("/clusters/orders/replication").awaitLive();
     Locator plot = dashboardBrowser.find("#charts .u-over").first();
 
     long before =

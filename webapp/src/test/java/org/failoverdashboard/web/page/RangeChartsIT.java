@@ -22,7 +22,7 @@ final class RangeChartsIT extends BrowserTestBase {
   @Test
   void timeRangeCanBeSelectedZoomedAndShared() {
     system.anIncidentOfOrders();
-    dashboardBrowser.signIn("/clusters/orders").awaitLive();
+    dashboardBrowser.signIn("/clusters/orders/replication").awaitLive();
     assertThat(dashboardBrowser.find("#charts")).isVisible();
     press("Hour");
 
@@ -63,7 +63,9 @@ final class RangeChartsIT extends BrowserTestBase {
 
   @Test
   void comparesClustersAndRejectsUnknownName() {
-    dashboardBrowser.signIn("/clusters/orders?range=hour").awaitLive();
+    dashboardBrowser.signIn("/clusters/orders?range=hour");
+    page.waitForURL("**/clusters/orders/replication?range=hour");
+    dashboardBrowser.awaitLive();
     assertThat(dashboardBrowser.find(".range-charts .u-over")).hasCount(4);
     dashboardBrowser.find(".ranges summary").click();
     compareWith("catalogue");
@@ -113,7 +115,7 @@ final class RangeChartsIT extends BrowserTestBase {
                 system.program().client().get("/api/v1/clusters/catalog/marks").path("late");
             return late.isEmpty() ? Optional.empty() : Optional.of(late);
           });
-      dashboardBrowser.signIn("/clusters/catalog").awaitLive();
+      dashboardBrowser.signIn("/clusters/catalog/replication").awaitLive();
 
       assertThat(dashboardBrowser.find(".since-when"))
           .containsText(

@@ -139,8 +139,8 @@ final class RolesInPagesIT extends BrowserTestBase {
     other.open("/clusters/orders").awaitLive();
     assertThat(seen.locator("#term")).containsText("term");
     assertThat(seen.locator("#actions > *")).hasCount(0);
-    assertThat(seen.locator("nav")).not().containsText("Simulate");
-    assertThat(seen.locator("nav")).not().containsText("Access");
+    assertThat(seen.locator(".bar nav")).not().containsText("Simulate");
+    assertThat(seen.locator(".bar nav")).not().containsText("Access");
     assertThat(seen.navigate("/simulate").status()).isEqualTo(403);
     assertThat(seen.locator("h1")).containsText("Access denied");
     assertThat(other.violations()).isEmpty();

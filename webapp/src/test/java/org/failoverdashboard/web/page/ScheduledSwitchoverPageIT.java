@@ -46,7 +46,7 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
   @Test
   void scheduledSwitchoverAppearsOnOverviewAndCanBeCanceled() {
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
-    dashboardBrowser.find("[data-do=set]").click();
+    dashboardBrowser.startAction("set");
     Locator dialog = page.locator("dialog[data-order=set]");
     dialog.locator("[name=at]").fill("2020-01-01T00:00");
     dialog.locator("[name=reason]").fill("a new kernel");

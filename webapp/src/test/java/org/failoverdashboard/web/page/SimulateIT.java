@@ -66,12 +66,10 @@ final class SimulateIT {
     dashboardBrowser.screenshot("simulate-running");
     assertThat(dashboardBrowser.violations()).isEmpty();
 
-    dashboardBrowser.open("/clusters/catalog").awaitLive();
+    dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
     Locator node = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
     assertThat(node).hasAttribute("data-state", "LAGGING");
     assertThat(node).containsText("Simulated lag");
-    assertThat(dashboardBrowser.find("[data-box='" + standby.name() + "']"))
-        .containsText("Simulated lag");
     page.waitForFunction(
         "name => fetch('/api/v1/clusters/catalog/samples').then(a => a.json())"
             + ".then(({ nodes }) => nodes.find(n => n.name === name).lag_ms.some(ms => ms > 2500))",
@@ -79,6 +77,9 @@ final class SimulateIT {
         new Page.WaitForFunctionOptions().setPollingInterval(500));
     assertDelayInTheChart(standby);
     dashboardBrowser.screenshot("cluster-lag");
+    dashboardBrowser.openTab("Summary");
+    assertThat(dashboardBrowser.find("[data-box='" + standby.name() + "']"))
+        .containsText("Simulated lag");
 
     dashboardBrowser.open("/").awaitLive();
     assertThat(dashboardBrowser.find("#map"))
@@ -92,7 +93,7 @@ final class SimulateIT {
         .not()
         .hasAttribute("aria-label", Pattern.compile(".*simulated.*"));
     assertThat(dashboardBrowser.find("#events [data-type='simulation.ended']").first()).isVisible();
-    dashboardBrowser.open("/clusters/catalog").awaitLive();
+    dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
     assertThat(node).hasAttribute("data-state", "STREAMING");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -122,7 +123,7 @@ final class SimulateIT {
         assertThat(running()).hasAttribute("data-real", "true");
         assertThat(running()).containsText(Pattern.compile("\\d+ s left"));
 
-        dashboardBrowser.open("/clusters/catalog").awaitLive();
+        dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
         assertThat(row).containsText("Simulated " + fault);
         assertThat(row).not().hasAttribute("data-state", "STREAMING");
         dashboardBrowser.find("[data-do=stop-all]").click();
@@ -158,7 +159,7 @@ final class SimulateIT {
 
       assertThat(running()).hasAttribute("data-real", "false");
       assertThat(running()).containsText("it is only displayed and triggers no action");
-      dashboardBrowser.open("/clusters/far").awaitLive();
+      dashboardBrowser.open("/clusters/far/replication").awaitLive();
       assertThat(dashboardBrowser.find("#nodes-table tr[data-node='far-1']"))
           .containsText("Simulated outage");
 

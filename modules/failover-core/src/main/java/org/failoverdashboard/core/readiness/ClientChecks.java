@@ -75,7 +75,7 @@ final class ClientChecks {
                           new ReadinessCheck.Hit(
                               facts.cluster().node(problem.subject()), "", problem.detail())),
               "{node} is unknown to the load balancer at {value}, whose clients cannot write while it is the primary.",
-              "Add a server line for {node} and reload the load balancer. The Connect panel of the cluster page has the HAProxy section.",
+              "Add a server line for {node} and reload the load balancer. The Clients tab of the cluster page has the HAProxy section.",
               null));
 
   private ClientChecks() {}

@@ -1,0 +1,147 @@
+// Ranks a cluster's problems and chooses one recommended action. Pure.
+// An action has a label ("word") and opens a dialog ("does"), a tab, an inventory page or an incident.
+
+import { firstDeed } from "./deeds.js";
+import { bytes } from "./format.js";
+import { isOpen } from "./incidents.js";
+import { maintained } from "./nodes.js";
+import { clusterLook, diagnosisLook, nodeLook } from "./words.js";
+
+/** Findings that need an operator even while a failover would work, with their headings. */
+const URGENT = {
+  "rejoin-failed": "Rejoin failed",
+  "standby-diverged": "Standby diverged",
+  "wal-gone": "Standby lacks WAL",
+  "host-access": "Host check failed",
+  "host-script": "Host check failed",
+  "host-sudo": "Host check failed",
+  "replication-login": "Login failed",
+  "rewind-login": "Login failed",
+  "load-balancer-incomplete": "Load balancer incomplete",
+};
+/** Findings that a dialog fixes, with the button label. */
+const DIALOGS = {
+  "commits-wait": ["commit-alone", () => "Commit without a standby …"],
+  "rejoin-failed": ["rejoin", () => "Retry now …"],
+  "standby-diverged": ["rebuild", (node) => `Rebuild ${node} …`],
+  "wal-gone": ["rebuild", (node) => `Rebuild ${node} …`],
+  "held-elsewhere": ["take-over", () => "Take over …"],
+  "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
+};
+/** Findings that are fixed in the inventory. */
+const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
+const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
+
+export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
+
+/** Returns the action that fixes a readiness finding, or null if the fix is on the server. */
+export function fixFor({ check, node }) {
+  if (Object.hasOwn(DIALOGS, check)) return { does: DIALOGS[check][0], node, word: DIALOGS[check][1](node) };
+  if (check === "password-refused") return { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` };
+  return INVENTORY.has(check) ? { inventory: "", word: "Change it in the inventory …" } : null;
+}
+
+/** Returns the clusters that need an operator. Those that cannot take writes or have lost data come first. */
+export function needingAttention(clusters, incidents) {
+  const namesWith = (test) => new Set(incidents.filter(test).map(({ cluster }) => cluster));
+  const [open, lossy] = [namesWith(isOpen), namesWith((incident) => incident.loss_unreviewed)];
+  const rank = (cluster) => (clusterLook(cluster).tone === "failed" ? 0 : lossy.has(cluster.name) ? 1 : 2);
+  return clusters
+    .filter((cluster) => clusterLook(cluster).tone !== "good" || open.has(cluster.name) || (cluster.readiness?.needs_somebody && !cluster.readiness.watched_only))
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+/**
+ * Returns a cluster's problems, most urgent first. The first one's advice and action are the recommendation.
+ * @param item the readiness response, or null while it loads
+ * @param jobs the latest maintenance job of each kind
+ * @returns [{ key, look, cause, advice, action }]; look and cause are absent if the verdict already states them
+ */
+export function problemsOf(cluster, item, incidents, jobs = []) {
+  const urgent = item?.findings.filter(({ check }) => Object.hasOwn(URGENT, check)) ?? [];
+  const currentOutage = outage(cluster, item);
+  const explained = new Set([...urgent.map(({ node }) => node), currentOutage && cluster.primary]);
+  const unhealthy = cluster.nodes.filter((node) => !["good", "primary"].includes(nodeLook(node.state).tone));
+  const losses = incidents.filter((incident) => incident.cluster === cluster.name && incident.loss_unreviewed);
+  return [
+    currentOutage,
+    ...urgent.map((finding) => fromFinding(finding, URGENT[finding.check])),
+    ...jobs.filter(({ state, ended_at: ended }) => !ended || state === "FAILED").map(fromJob),
+    cluster.paused && { key: "paused", advice: "Resume automatic actions when your work is done.", action: firstDeed(cluster) },
+    ...unhealthy.filter(({ name }) => !explained.has(name)).map(fromNode),
+    item?.verdict.state === "NOT_READY" && notReady(item, unhealthy),
+    losses.length > 0 && dataLoss(losses),
+    item?.verdict.state === "READY" && urgent.length === 0 && caveat(item),
+  ].filter(Boolean);
+}
+
+function outage(cluster, item) {
+  const { kind, evidence } = cluster.diagnosis;
+  const state = item?.verdict.state;
+  if (state === "IN_PROGRESS") return { key: "outage", advice: "Wait for the role change to finish." };
+  if (["HEALTHY", "DEGRADED", "FOLLOWING"].includes(kind)) return null;
+  const problem = { key: "outage", look: diagnosisLook(kind), cause: evidence };
+  if (state === "WAITING") return { ...problem, advice: "Wait for the automatic failover, or start it now.", action: { does: "failover", word: "Fail over now" } };
+  if (!["ACTION_REQUIRED", "UNCONFIRMED"].includes(state)) return problem;
+  const action = firstDeed(cluster);
+  const advice = {
+    failover: "Restore the primary, or review the risk and fail over.",
+    "commit-alone": "Restore a standby, or accept commits that only the primary holds.",
+    adopt: "Choose the node whose data you want to keep.",
+  }[action.does];
+  return { ...problem, advice, action };
+}
+
+function fromFinding(finding, word) {
+  const { check, node, consequence, remedy } = finding;
+  return {
+    key: `${check} ${node}`,
+    look: { word, icon: "warning", tone: "warning" },
+    cause: node && !consequence.includes(node) ? `${node}: ${consequence}` : consequence,
+    advice: remedy,
+    action: fixFor(finding) ?? SHOW_CHECKS,
+  };
+}
+
+function fromJob({ id, kind, state, detail, steps }) {
+  const problem = { key: id, cause: detail };
+  if (state === "FAILED") {
+    const look = { word: `${JOB_KINDS[kind]} failed`, icon: "down", tone: "failed" };
+    return { ...problem, look, advice: "Fix the cause, then resume the job.", action: { does: "resume-job", node: id, word: "Resume job …" } };
+  }
+  const step = Math.min(steps.length, steps.filter((each) => each.state === "COMPLETED").length + 1);
+  return { ...problem, look: { word: `${JOB_KINDS[kind]}, step ${step} of ${steps.length}`, icon: "starting", tone: "primary" }, advice: "Wait for the job to finish." };
+}
+
+function fromNode(node) {
+  const { name, state, detail } = node;
+  const problem = { key: `node ${name}`, look: nodeLook(state), cause: detail ? `${name}: ${detail}` : name };
+  if (maintained(node)) return { ...problem, advice: "End the maintenance when your work is done.", action: { does: "maintenance", node: name, word: "End maintenance …" } };
+  const advice = { DOWN: `Check the host of ${name}, and start PostgreSQL.`, FENCED: `${name} must rejoin as a standby.` }[state] ?? `Check the server log of ${name}.`;
+  return { ...problem, advice, action: { tab: "replication", word: "Show replication" } };
+}
+
+function notReady({ verdict, findings }, unhealthy) {
+  const stated = findings.find(({ consequence }) => consequence === verdict.reason);
+  // A standby that looks healthy can still be the reason that there is no candidate.
+  const hidden = findings.find(({ node, severity }) => node && ["FORBIDS_BOTH", "FORBIDS_FAILOVER"].includes(severity) && !unhealthy.some(({ name }) => name === node));
+  const isSpecific = stated && (stated.node || fixFor(stated));
+  if (hidden && !isSpecific) return fromFinding(hidden, "Blocks promotion");
+  return { key: "not-ready", advice: stated?.remedy, action: (stated && fixFor(stated)) ?? SHOW_CHECKS };
+}
+
+function dataLoss([{ id, old_primary: from, new_primary: to, rpo_bytes: lost }, ...earlier]) {
+  const effect = lost > 0 ? `lost at least ${bytes(lost)} of WAL` : "may have lost acknowledged commits";
+  return {
+    key: "data-loss",
+    look: { word: lost > 0 ? "Data lost" : "Possible data loss", icon: "warning", tone: "failed" },
+    cause: `The failover from ${from} to ${to} ${effect}.${earlier.length > 0 ? ` Earlier losses to review: ${earlier.length}.` : ""}`,
+    advice: "Check the lost transactions, and record your review.",
+    action: { incident: id, word: "Review data loss" },
+  };
+}
+
+function caveat({ needs_somebody: attention, findings, unverified = [] }) {
+  if (attention && findings.length > 0) return fromFinding(findings[0], "Warning");
+  return unverified.length > 0 && { key: "unverified", advice: "Some checks could not run. See what they need.", action: SHOW_CHECKS };
+}
