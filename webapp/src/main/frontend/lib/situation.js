@@ -143,5 +143,5 @@ function dataLoss([{ id, old_primary: from, new_primary: to, rpo_bytes: lost }, 
 
 function caveat({ needs_somebody: attention, findings, unverified = [] }) {
   if (attention && findings.length > 0) return fromFinding(findings[0], "Warning");
-  return unverified.length > 0 && { key: "unverified", advice: "Some checks could not run. See what they need.", action: SHOW_CHECKS };
+  return unverified.length > 0 && { key: "unverified", advice: `${unverified[0].node ? `${unverified[0].node}: ` : ""}${unverified[0].consequence}`, action: SHOW_CHECKS };
 }

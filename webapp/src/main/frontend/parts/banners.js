@@ -86,7 +86,7 @@ function banner(incident, state, now, whole) {
   const last = incident.phases.at(-1);
   return h(
     "article",
-    { class: `incident edge-${look.tone}${whole ? " whole" : ""}`, "data-key": incident.id, "data-incident": incident.state },
+    { class: `incident edge-${look.tone}${whole ? " whole" : ""}${running(incident) ? "" : " ended"}`, "data-key": incident.id, "data-incident": incident.state },
     h(
       "header",
       null,

@@ -2,7 +2,7 @@
 
 import { h } from "../lib/dom.js";
 import { bytes, duration, millis } from "../lib/format.js";
-import { running } from "../lib/incidents.js";
+import { isOpen, running } from "../lib/incidents.js";
 import { asOf } from "../lib/past.js";
 import { clusterLook, nodeLook } from "../lib/words.js";
 
@@ -13,6 +13,7 @@ export function counters(state) {
   const ready = state.clusters.filter((cluster) => cluster.readiness?.now && !cluster.paused).length;
   const managed = state.clusters.filter((cluster) => !cluster.readiness?.watched_only && cluster.diagnosis.kind !== "FOLLOWING").length;
   const open = state.incidents.filter(running).length;
+  const unclosed = state.incidents.filter(isOpen).length - open;
   const last = state.incidents.find(({ rto_ms: rto }) => rto !== null);
   const paused = state.clusters.filter((cluster) => cluster.paused).length;
   return [
@@ -22,7 +23,7 @@ export function counters(state) {
     counter("Nodes serving", number(of(["primary", "good"]).length), `of ${number(nodes.length)}`),
     unwell("Nodes with warnings", of(["warning", "stale", "unknown"]), "warning"),
     unwell("Nodes down", of(["failed"]), "failed"),
-    counter("Active incidents", number(open), null, open > 0 && "failed"),
+    counter("Active incidents", number(open), unclosed > 0 && `+ ${number(unclosed)} still open`, open > 0 && "failed"),
     counter("Largest lag", bytes(most(nodes, "lag_bytes")), duration(most(nodes, "lag_ms"))),
     counter("Last RTO", last ? millis(last.rto_ms) : "–", last?.cluster),
   ];

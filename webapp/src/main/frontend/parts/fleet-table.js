@@ -39,7 +39,7 @@ function streaming(standbys) {
 
 function mode(standbys) {
   const states = standbys.map((node) => node.sync_state).filter(Boolean);
-  return states.length > 0 && (states.some((state) => state === "sync" || state === "quorum") ? ", sync" : ", async");
+  return states.length > 0 && (states.some((state) => state === "sync" || state === "quorum") ? " synchronous" : " asynchronous");
 }
 
 function lastDrill(trend, now) {
