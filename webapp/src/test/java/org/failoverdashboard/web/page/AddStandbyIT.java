@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.AdminRestClient;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -28,7 +28,7 @@ final class AddStandbyIT extends BrowserTestBase {
     assertThat(admin.delete(path, admin.get(path).header("ETag")).status()).isEqualTo(204);
     try {
       standby.server().stop(StopMode.FAST);
-      BinaryCache.deleteTree(standby.server().dataDirectory());
+      DataDirectories.clear(standby.server().dataDirectory());
       add(node);
       correctPassword();
       dashboardBrowser.open("/inventory/clusters/catalog/standby?node=" + standby.name());

@@ -84,7 +84,7 @@ final class BadInputIT extends BrowserTestBase {
   void clusterDialogsRejectInvalidReason() {
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     for (String kind : new String[] {"pause", "maintenance"}) {
-      dashboardBrowser.find("#actions [data-do=" + kind + "]").click();
+      dashboardBrowser.startAction(kind);
       Locator dialog = page.locator("dialog[data-order=" + kind + "]");
       dialog.locator("[name=reason]").fill("  ");
       dialog.locator("[type=submit]").click();

@@ -115,6 +115,9 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.fill("cool_down_ms", before);
     dashboardBrowser.press("save");
     assertThat(coolDown).not().containsText("1 min 1 s");
+    dashboardBrowser.open("/clusters/catalog/settings");
+    assertThat(page.locator("#policy h3").first()).hasText("Failover");
+    dashboardBrowser.inspectEverywhere("policy-view");
   }
 
   @Test
