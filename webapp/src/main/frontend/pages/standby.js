@@ -18,7 +18,7 @@ if (command) {
   place("form").addEventListener("keydown", (event) => {
     if (event.key === "Enter" && event.target.matches("input") && !place("manual").open) event.preventDefault();
   });
-  if (document.querySelector(".ui-message-error, .ui-messages-error")) place("manual").open = true;
+  if (place("form").querySelector(".ui-message-error, .ui-messages-error")) place("manual").open = true;
   revealErrors();
 }
 

@@ -2,6 +2,6 @@
 
 /** Opens every collapsed group that holds an error, and focuses the first invalid field. */
 export function revealErrors() {
-  for (const group of document.querySelectorAll("details:has(.ui-message-error)")) group.open = true;
-  document.querySelector(".field:has(.ui-message-error) :is(input, select, textarea)")?.focus();
+  for (const group of document.querySelectorAll("#form details:has(.ui-message-error)")) group.open = true;
+  document.querySelector("#form .field:has(.ui-message-error) :is(input, select, textarea)")?.focus();
 }
