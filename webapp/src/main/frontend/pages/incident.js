@@ -5,10 +5,10 @@ import { h, place, show } from "../lib/dom.js";
 import { duration, millis, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { headline, kindLabel, rpo, running } from "../lib/incidents.js";
+import { headline, isOpen, kindLabel, rpo, running } from "../lib/incidents.js";
 import { ask, clusterPath, subject } from "../lib/links.js";
 import { clusterLook, incidentLooks } from "../lib/words.js";
-import { acts, choices, hands } from "../parts/banners.js";
+import { acts, banners, choices, hands } from "../parts/banners.js";
 import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
 import { feed } from "../parts/feed.js";
@@ -44,7 +44,7 @@ function draw(state, now) {
   const lasting = (incident.ended_at ? Date.parse(incident.ended_at) : now) - Date.parse(incident.started_at);
   show(place("headline"), headline(incident, state.clusters));
   show(place("badges"), incidentLooks(incident, now).map((look) => badge(look)));
-  show(place("when"), h("b", { "data-key": "kind" }, kindLabel(incident)), " · ", h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · started ", time(incident.started_at, now, true), incident.ended_at && [" · ended ", time(incident.ended_at, now, true)]);
+  show(place("when"), h("b", { "data-key": "kind" }, kindLabel(incident)), " · ", h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · started ", time(incident.started_at, now, true), !isOpen(incident) && [" · ended ", time(incident.ended_at, now, true)]);
   show(place("acts"), acts(incident, state, now), hands(incident));
   lossReview(incident, now);
   protection(incident);
@@ -101,5 +101,8 @@ const figures = (incident, lasting) => [
 
 const figure = (name, title, value) => h("div", { class: "counter", "data-key": name, title }, h("dt", null, name), h("dd", null, h("b", null, value)));
 
-start({ draw });
+/** Once this incident has ended, its banner would only push the review down the page. */
+const otherBanners = (state, ...rest) => banners({ ...state, incidents: state.incidents.filter((each) => each.id !== id || running(each)) }, ...rest);
+
+start({ draw, banners: otherBanners });
 ask(`/incidents/${encodeURIComponent(id)}`).then(learn, (refusal) => show(place("when"), refusal.message));

@@ -33,7 +33,8 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#steps tbody tr").first()).isVisible();
     assertThat(dashboardBrowser.find("figure[data-node] path.lag").first())
         .hasAttribute("d", Pattern.compile("M.*"));
-    assertThat(dashboardBrowser.find("#timeline [data-type='incident.promoted']")).isVisible();
+    assertThat(dashboardBrowser.find("#timeline [data-type='incident.promoted']").last())
+        .isVisible();
 
     dashboardBrowser.field("text").fill("A fibre was cut\nnear the harbour.");
     dashboardBrowser.press("note");
