@@ -81,7 +81,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
       id = system.endedIncident(former).path("id").asText();
       dashboardBrowser.signIn("/incidents").awaitLive();
       assertThat(dashboardBrowser.find("#list [data-id='" + id + "']"))
-          .containsText(Pattern.compile("Failover.*Review data loss.*Not protected yet"));
+          .containsText(Pattern.compile("Review data loss.*Not protected yet.*Failover"));
       inspect("incidents-open");
       dashboardBrowser.open("/incidents/" + id + "/report");
       assertThat(dashboardBrowser.find(".facts [data-key=kind]")).hasText("Failover");
