@@ -14,7 +14,7 @@ export const row = (cluster) =>
     "tr",
     { "data-cluster": cluster.cluster, class: cluster.budget_left_ms < 0 ? "row-failed" : null },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster.cluster) }, cluster.cluster)),
-    h("td", { class: "number", "data-label": "Availability" }, percent(cluster.availability), cluster.availability < cluster.objective && h("span", { class: "role" }, `below ${Number((cluster.objective * 100).toFixed(4))} %`)),
+    h("td", { class: "number", "data-label": "Availability" }, availability(cluster)),
     h("td", { class: "number", "data-label": "Write downtime" }, duration(cluster.downtime_ms)),
     h("td", { class: "number", "data-label": "Error budget left" }, cluster.budget_left_ms < 0 ? `exceeded by ${duration(-cluster.budget_left_ms)}` : duration(cluster.budget_left_ms)),
     h("td", { class: "number", "data-label": "Incidents" }, String(cluster.incidents)),
@@ -22,6 +22,16 @@ export const row = (cluster) =>
     h("td", { class: "number", "data-label": "RTO p50 / p95" }, spread(cluster.rto_ms, millis)),
     h("td", { class: "number", "data-label": "RPO p50 / p95" }, spread(cluster.rpo_bytes, bytes)),
   );
+
+function availability(cluster) {
+  if (cluster.monitored_ms === 0) return "Not monitored";
+  const missed = cluster.availability < cluster.objective && `below ${Number((cluster.objective * 100).toFixed(4))} %`;
+  return [
+    percent(cluster.availability),
+    missed && h("span", { class: "role" }, missed),
+    h("div", { class: "quiet" }, `${duration(cluster.monitored_ms)} monitored`),
+  ];
+}
 
 const spread = (figures, told) => (figures ? `${told(figures.p50)} / ${told(figures.p95)}` : "–");
 

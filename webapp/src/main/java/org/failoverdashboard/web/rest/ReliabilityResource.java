@@ -43,7 +43,7 @@ public class ReliabilityResource {
       description =
           "Computed from incidents. A cluster counts as unavailable from the first"
               + " suspected failure until a write is acknowledged, and while a switchover"
-              + " blocks writes.")
+              + " blocks writes. Only monitored time counts.")
   @APIResponse(responseCode = "200", description = "Every cluster, by name")
   public ReliabilityReport reliability(
       @Parameter(description = "ISO-8601. Default: 30 days before `to`") @QueryParam("from")

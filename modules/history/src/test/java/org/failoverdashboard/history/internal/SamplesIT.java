@@ -13,11 +13,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.Chart;
@@ -30,6 +34,8 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.internal.charts.ChartQuery;
 import org.failoverdashboard.history.internal.charts.ChartReader;
+import org.failoverdashboard.history.internal.events.JdbcEventStore;
+import org.failoverdashboard.history.internal.samples.MonitoredPeriods;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.lab.SqlClient;
@@ -75,7 +81,7 @@ class SamplesIT {
   @BeforeEach
   void forget() throws SQLException {
     running.clear();
-    control.execute("truncate sample, sample_minute, sample_hour, sample_due");
+    control.execute("truncate sample, sample_minute, sample_hour, sample_due, monitored_period");
     upkeep.createUpcomingPartitions();
     hour = TIME.now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
   }
@@ -93,6 +99,48 @@ class SamplesIT {
         .containsExactly(
             new Point(hour, 1, 1.0, flat(5_000_000_001.0), flat(1.5), flat(20.25), flat(1e9)),
             new Point(hour.plusSeconds(1), 1, 0.0, null, null, null, null));
+  }
+
+  @Test
+  void monitoredTimeExcludesGapsAndTimeOutsideTheInventory() throws SQLException {
+    store.append(samplesAt(0, 5));
+    store.append(samplesAt(10, 100, 105));
+    store.appendAgain(samplesAt(0, 5));
+    new SampleStore(control.dataSource(), "there").append(samplesAt(103, 110));
+    try (Connection connection = control.dataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      new JdbcEventStore(control.dataSource(), "here", () -> new UUID(9, 0), TIME)
+          .append(
+              connection,
+              List.of(
+                  inventoryEvent("created", 4),
+                  inventoryEvent("deleted", 7),
+                  inventoryEvent("created", 108)));
+      connection.commit();
+    }
+
+    var monitored = MonitoredPeriods.read(control.dataSource(), TIME.now());
+
+    assertThat(monitored.apply("orders").length()).hasSeconds(20);
+    assertThat(monitored.apply("recreated").length()).hasSeconds(5);
+  }
+
+  private List<NodeSample> samplesAt(int... seconds) {
+    return IntStream.of(seconds)
+        .mapToObj(second -> latency(NODE, hour.plusSeconds(second), 1))
+        .toList();
+  }
+
+  private DomainEvent inventoryEvent(String change, int second) {
+    return new DomainEvent(
+        new UUID(9, second),
+        "cluster:recreated",
+        "inventory.cluster_" + change,
+        hour.plusSeconds(second),
+        Actor.person("admin"),
+        null,
+        "test",
+        Map.of());
   }
 
   @Test

@@ -19,9 +19,11 @@ public record ReliabilityReport(
    * The statistics of one cluster.
    *
    * @param objective the target availability, 0 to 1
-   * @param availability the fraction of time in which it accepted writes
+   * @param availability the fraction of the monitored time in which it accepted writes; 1 if there
+   *     is no such time
+   * @param monitoredMs the part of the range in which the cluster was monitored
    * @param downtimeMs overlapping incidents count once
-   * @param budgetMs the allowed downtime in the range
+   * @param budgetMs the allowed downtime in the monitored time
    * @param budgetLeftMs negative if exceeded
    * @param mttrMs the mean duration of ended unplanned incidents, if any
    * @param rtoMs of failovers, switchovers and drills, if any; likewise {@code rpoBytes}
@@ -31,6 +33,7 @@ public record ReliabilityReport(
       String cluster,
       double objective,
       double availability,
+      long monitoredMs,
       long downtimeMs,
       long budgetMs,
       long budgetLeftMs,

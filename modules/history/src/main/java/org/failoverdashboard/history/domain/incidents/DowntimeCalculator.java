@@ -2,50 +2,35 @@ package org.failoverdashboard.history.domain.incidents;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.domain.incidents.TimeRanges.Range;
 
 /** Computes the write downtime of a cluster from its incidents. */
 final class DowntimeCalculator {
-  /** While it took no writes. */
-  record Outage(Instant from, Instant to) {}
 
   private DowntimeCalculator() {}
 
   /**
-   * The time within a span that outages cover; where they overlap it counts once.
+   * Returns the monitored time that outages cover. Overlaps count once.
    *
    * @param now the end of what has not ended
    */
-  static Duration total(List<Incident> incidents, Instant from, Instant to, Instant now) {
-    List<Outage> outages =
-        incidents.stream()
-            .flatMap(incident -> of(incident, now).stream())
-            .sorted(Comparator.comparing(Outage::from))
-            .toList();
-    Duration total = Duration.ZERO;
-    Instant covered = from;
-    for (Outage outage : outages) {
-      Instant begin = later(outage.from(), covered);
-      Instant end = outage.to().isBefore(to) ? outage.to() : to;
-      if (begin.isBefore(end)) {
-        total = total.plus(Duration.between(begin, end));
-        covered = end;
-      }
-    }
-    return total;
+  static Duration total(List<Incident> incidents, TimeRanges monitored, Instant now) {
+    List<Range> outages =
+        incidents.stream().flatMap(incident -> of(incident, now).stream()).toList();
+    return new TimeRanges(outages).intersect(monitored).length();
   }
 
   /** Returns empty for a switchover that has not blocked writes. */
-  static Optional<Outage> of(Incident incident, Instant now) {
+  static Optional<Range> of(Incident incident, Instant now) {
     Optional<Instant> begin =
         isPlanned(incident)
             ? incident.reached(IncidentPhase.QUIESCED)
             : Optional.of(incident.startedAt());
-    return begin.map(from -> new Outage(from, later(from, end(incident, from, now))));
+    return begin.map(from -> new Range(from, later(from, end(incident, from, now))));
   }
 
   /** A drill is either a switchover or an injected fault. */

@@ -22,10 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param from before {@code to}
  * @param to not after {@code now}
  * @param objective the availability objective by cluster name, 0 to 1
+ * @param monitored when each cluster was monitored, by name
  * @param now used as the end of open incidents
  */
 public record ReliabilityProjection(
-    Instant from, Instant to, ToDoubleFunction<String> objective, Instant now) {
+    Instant from,
+    Instant to,
+    ToDoubleFunction<String> objective,
+    Function<String, TimeRanges> monitored,
+    Instant now) {
 
   /**
    * @param clusters included even if they had no incident
@@ -46,14 +51,16 @@ public record ReliabilityProjection(
   }
 
   private ClusterReliability of(String cluster, List<Incident> incidents) {
-    long span = Duration.between(from, to).toMillis();
-    long down = DowntimeCalculator.total(incidents, from, to, now).toMillis();
+    TimeRanges covered = monitored.apply(cluster).intersect(TimeRanges.between(from, to));
+    long span = covered.length().toMillis();
+    long down = DowntimeCalculator.total(incidents, covered, now).toMillis();
     double asked = objective.applyAsDouble(cluster);
     long budget = Math.round(span * (1 - asked));
     return new ClusterReliability(
         cluster,
         asked,
-        1 - down / (double) span,
+        span == 0 ? 1 : 1 - down / (double) span,
+        span,
         down,
         budget,
         budget - down,

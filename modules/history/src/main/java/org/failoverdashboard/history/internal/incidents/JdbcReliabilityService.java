@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
@@ -16,9 +17,11 @@ import org.failoverdashboard.history.api.incidents.ReliabilityReport;
 import org.failoverdashboard.history.api.incidents.ReliabilityService;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
 import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
+import org.failoverdashboard.history.domain.incidents.TimeRanges;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
+import org.failoverdashboard.history.internal.samples.MonitoredPeriods;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -33,6 +36,7 @@ public final class JdbcReliabilityService implements ReliabilityService {
   /** Some 40 events each, which all are in memory at once. */
   private static final int MOST = 1_000;
 
+  private final ReplicaRoutingDataSource replica;
   private final EventReader reader;
   private final RecentHistory recent;
   private final Inventory inventory;
@@ -41,6 +45,7 @@ public final class JdbcReliabilityService implements ReliabilityService {
   @Inject
   public JdbcReliabilityService(
       ReplicaRoutingDataSource replica, RecentHistory recent, Inventory inventory, Time time) {
+    this.replica = replica;
     this.reader = new EventReader(replica);
     this.recent = recent;
     this.inventory = inventory;
@@ -59,6 +64,7 @@ public final class JdbcReliabilityService implements ReliabilityService {
             from,
             to,
             name -> objective == null ? objective(clusters, name) : objective,
+            monitored(),
             time.now());
     return new ReliabilityReport(
         from,
@@ -90,5 +96,13 @@ public final class JdbcReliabilityService implements ReliabilityService {
       throw new HistoryUnavailableException(e);
     }
     return trails.newestFirst();
+  }
+
+  private Function<String, TimeRanges> monitored() {
+    try {
+      return MonitoredPeriods.read(replica, time.now());
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
   }
 }

@@ -79,6 +79,7 @@ public final class SampleStore {
         Sql.execute(connection, before.toArray(String[]::new));
         copy(connection, copy, SampleCopy.lines(samples, series));
         Sql.execute(connection, after.toArray(String[]::new));
+        MonitoredPeriods.record(connection, observer, samples);
         markDue(connection, samples);
         connection.commit();
       } catch (SQLException | RuntimeException e) {

@@ -25,7 +25,11 @@ class ReliabilityProjectionTest {
 
   private final ReliabilityProjection projection =
       new ReliabilityProjection(
-          FROM, TO, cluster -> cluster.equals("lax") ? 0.9 : 0.999, TO.plusSeconds(60));
+          FROM,
+          TO,
+          cluster -> cluster.equals("lax") ? 0.9 : 0.999,
+          _ -> TimeRanges.between(FROM, TO),
+          TO.plusSeconds(60));
 
   @Test
   void aClusterWithoutIncidentsWasThereAllTheTime() {
@@ -36,6 +40,32 @@ class ReliabilityProjectionTest {
     assertThat(quiet.budgetLeftMs()).isEqualTo(864_000);
     assertThat(quiet.mttrMs()).isNull();
     assertThat(quiet.rtoMs()).isNull();
+  }
+
+  @Test
+  void availabilityCountsOnlyMonitoredTime() {
+    TimeRanges monitored = TimeRanges.between(TO.minus(Duration.ofMinutes(28)), TO.plusSeconds(60));
+    ClusterReliability result =
+        reliability(monitored, failover(TO.minusSeconds(600), 180_000L, 200));
+
+    assertThat(result.monitoredMs()).isEqualTo(1_680_000);
+    assertThat(result.availability()).isCloseTo(25.0 / 28, within(1e-12));
+    assertThat(result.budgetMs()).isEqualTo(1_680);
+  }
+
+  @Test
+  void outageOutsideMonitoredTimeIsNotCounted() {
+    ClusterReliability result = reliability(new TimeRanges(List.of()), failover(FROM, 5_000L, 5));
+
+    assertThat(result.monitoredMs()).isZero();
+    assertThat(result.downtimeMs()).isZero();
+    assertThat(result.availability()).isEqualTo(1);
+  }
+
+  private static ClusterReliability reliability(TimeRanges monitored, Incident incident) {
+    return new ReliabilityProjection(FROM, TO, _ -> 0.999, _ -> monitored, TO)
+        .of(List.of(), List.of(incident))
+        .getFirst();
   }
 
   @Test

@@ -1,0 +1,102 @@
+package org.failoverdashboard.history.internal.samples;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.history.api.charts.NodeSample;
+import org.failoverdashboard.history.domain.incidents.TimeRanges;
+import org.failoverdashboard.history.domain.incidents.TimeRanges.Range;
+
+/**
+ * Records when instances take samples, and derives when each cluster was monitored. Reading the
+ * samples themselves would be too slow for a large fleet.
+ */
+public final class MonitoredPeriods {
+  /** Samples are taken every second, but a busy instance takes and writes them late. */
+  private static final Duration MAX_GAP = Duration.ofSeconds(10);
+
+  private static final String EXTEND =
+      """
+      update monitored_period set ended_at = greatest(ended_at, ?)
+      where observer = ? and started_at <= ? and ended_at >= ?
+      """;
+
+  private static final String INSERT =
+      """
+      insert into monitored_period (observer, started_at, ended_at) values (?, ?, ?)
+      on conflict do nothing
+      """;
+
+  private static final String INVENTORY_CHANGES =
+      """
+      select stream, at, type = 'inventory.cluster_created' as created from event
+      where type in ('inventory.cluster_created', 'inventory.cluster_deleted') order by position
+      """;
+
+  private MonitoredPeriods() {}
+
+  static void record(Connection connection, String observer, List<NodeSample> samples)
+      throws SQLException {
+    List<Range> periods = new ArrayList<>();
+    for (Instant at : samples.stream().map(NodeSample::at).distinct().sorted().toList()) {
+      boolean continues = !periods.isEmpty() && !periods.getLast().to().plus(MAX_GAP).isBefore(at);
+      periods.add(new Range(continues ? periods.removeLast().from() : at, at));
+    }
+    for (Range period : periods) {
+      Instant from = period.from();
+      if (Sql.update(connection, EXTEND, period.to(), observer, from, from.minus(MAX_GAP)) == 0) {
+        Sql.update(connection, INSERT, observer, from, period.to());
+      }
+    }
+  }
+
+  /**
+   * Returns, by cluster name, when the cluster was in the inventory and an instance was running.
+   */
+  public static Function<String, TimeRanges> read(DataSource database, Instant now)
+      throws SQLException {
+    TimeRanges running =
+        new TimeRanges(
+            Sql.list(
+                database,
+                "select started_at, ended_at from monitored_period",
+                row -> {
+                  Instant end = Sql.instant(row, "ended_at");
+                  return new Range(
+                      Sql.instant(row, "started_at"), end.plus(MAX_GAP).isAfter(now) ? now : end);
+                }));
+    Map<String, List<Range>> lifetimes = lifetimes(database);
+    return cluster -> {
+      List<Range> lifetime = lifetimes.get(DomainEvent.clusterStream(cluster));
+      return lifetime == null ? running : running.intersect(new TimeRanges(lifetime));
+    };
+  }
+
+  /** A name can be reused, and retention may have deleted the event of its first creation. */
+  private static Map<String, List<Range>> lifetimes(DataSource database) throws SQLException {
+    Map<String, List<Range>> byStream = new HashMap<>();
+    Sql.each(
+        database,
+        INVENTORY_CHANGES,
+        row -> {
+          List<Range> ranges =
+              byStream.computeIfAbsent(row.getString("stream"), _ -> new ArrayList<>());
+          Instant at = Sql.instant(row, "at");
+          if (row.getBoolean("created")) {
+            ranges.add(new Range(at, Instant.MAX));
+          } else {
+            ranges.add(new Range(ranges.isEmpty() ? Instant.MIN : ranges.removeLast().from(), at));
+          }
+        });
+    return byStream;
+  }
+}
