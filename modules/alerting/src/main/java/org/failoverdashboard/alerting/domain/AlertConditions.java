@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
@@ -20,8 +21,14 @@ final class AlertConditions {
   private AlertConditions() {}
 
   static Function<AlertFacts, Stream<AlertMatch>> finding(String... checks) {
+    return finding(_ -> true, checks);
+  }
+
+  static Function<AlertFacts, Stream<AlertMatch>> finding(
+      Predicate<ClusterAlertFacts> applies, String... checks) {
     return clusters(watched ->
         Stream.ofNullable(watched.readiness())
+            .filter(_ -> applies.test(watched))
             .flatMap(it -> it.findings().stream())
             .filter(finding -> List.of(checks).contains(finding.check()))
             .findFirst()

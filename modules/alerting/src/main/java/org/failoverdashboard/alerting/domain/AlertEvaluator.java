@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
@@ -62,6 +63,7 @@ public final class AlertEvaluator {
           .map(alertMatch -> new Found(kind, alertMatch))
           .forEach(it -> found.putIfAbsent(it.key(), it));
     }
+    Set<String> matching = Set.copyOf(found.keySet());
     Map<String, Incident> inHand = seen.assignedIncidents();
     Map<String, Long> differing = new HashMap<>();
     List<AlertChange> changes = new ArrayList<>();
@@ -73,6 +75,10 @@ public final class AlertEvaluator {
             && AlertRules.isKnown(alert, seen)
             && lasted(alert.key(), resolveDelay(alert), differing, nowNanos)) {
           changes.add(new AlertChange.Resolved(alert));
+        } else {
+          AlertConflicts.supersededSummary(
+                  alert, kind -> matching.contains(alert.subject() + "/" + kind))
+              .ifPresent(summary -> changes.add(new AlertChange.SummaryChanged(alert, summary)));
         }
       } else if (!lasting.hit().summary().equals(alert.summary())) {
         changes.add(new AlertChange.SummaryChanged(alert, lasting.hit().summary()));

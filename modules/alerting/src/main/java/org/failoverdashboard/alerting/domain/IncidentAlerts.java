@@ -25,6 +25,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class IncidentAlerts {
               "Follow the failover on the cluster page. If it is blocked, the"
                   + " failover-refused alert gives the reason.",
               incidents(
+                  cluster -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster),
                   incident ->
                       isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
                   incident ->
@@ -66,7 +68,7 @@ public final class IncidentAlerts {
               "Clients cannot write. Check the reason on the cluster page. Restore the"
                   + " primary, or force a failover and accept the possible data loss.",
               incidents(
-                  Predicate.not(IncidentAlerts::isMonitorOnly),
+                  cluster -> !isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
                   incident -> incident.state() == Incident.State.BLOCKED && !waitsBriefly(incident),
                   incident ->
                       "Failover is blocked (%s): %s"
@@ -81,7 +83,7 @@ public final class IncidentAlerts {
               "Clients cannot write. Check the cluster's failover manager. For Patroni,"
                   + " run patronictl list and read the Patroni log on each host.",
               incidents(
-                  IncidentAlerts::isMonitorOnly,
+                  cluster -> isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
                   incident -> incident.state() == Incident.State.BLOCKED,
                   incident ->
                       "Primary %s has failed and the external failover manager has not promoted a standby"
@@ -120,6 +122,19 @@ public final class IncidentAlerts {
   private static Function<AlertFacts, Stream<AlertMatch>> incidents(
       Predicate<Incident> wanted, Function<Incident, String> told) {
     return incidents(any -> true, wanted, told);
+  }
+
+  /** Split brain also blocks an incident, but clients can write, and it has its own alert. */
+  private static boolean hasTwoPrimaries(ClusterAlertFacts cluster) {
+    return cluster.diagnosis() == Diagnosis.Kind.TWO_PRIMARIES;
+  }
+
+  /** A failover that waits for its slowest standby records the end of the outage only afterward. */
+  private static boolean commitsResumed(ClusterAlertFacts cluster) {
+    return cluster.diagnosis().acceptsWrites()
+        && cluster.standbys().anyMatch(ClusterAlertFacts::streams)
+        && cluster.incidents().stream()
+            .anyMatch(it -> isOpen(it) && it.reached(IncidentPhase.AWAITING_STANDBY).isPresent());
   }
 
   /** Whether an external manager handles failover, which takes it some time. */

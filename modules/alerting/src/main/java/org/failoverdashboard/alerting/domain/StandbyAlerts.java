@@ -21,7 +21,7 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /** Alerts about unavailable or lagging standbys. */
 final class StandbyAlerts {
-  private static final String GOAL_UNMET = "synchronous-goal-unmet";
+  static final String GOAL_UNMET = "synchronous-goal-unmet";
   static final String NO_STANDBY = "no-standby";
   static final String STANDBY_AWAY = "standby-away";
   static final String REJOIN_FAILED = "rejoin-failed";
@@ -59,7 +59,8 @@ final class StandbyAlerts {
               "a primary acknowledges commits without a standby that meets the synchronous goal",
               "an eligible standby has caught up",
               "New commits are not protected as the policy requires, and a failover may be refused. Restore a standby. It becomes synchronous automatically.",
-              finding(GOAL_UNMET)),
+              // The last readiness check may predate an outage.
+              finding(cluster -> cluster.diagnosis().acceptsWrites(), GOAL_UNMET)),
           new AlertRule(
               STANDBY_AWAY,
               WARNING,

@@ -17,6 +17,7 @@ import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
+import org.failoverdashboard.alerting.domain.AlertResolutions;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.common.events.Actor;
@@ -203,7 +204,7 @@ final class StoredAlerts implements AlertService {
               Sql.update(connection, UPDATE_SUMMARY, summary, alert.id());
           case AlertChange.Resolved(Alert alert) -> {
             if (Sql.update(connection, RESOLVE, now, alert.id()) == 1) {
-              told.add(events.of(alert, "alert.resolved", by, "Resolved: " + alert.summary()));
+              told.add(events.of(alert, "alert.resolved", by, AlertResolutions.describe(alert)));
             }
           }
         }

@@ -120,6 +120,7 @@ final class RegionChecks {
     SynchronousQuorum quorum = cluster.quorum();
     return facts.primary().stream()
         .filter(_ -> cluster.policy().managesSynchronousStandbys() && !facts.acts().isMonitorOnly())
+        .filter(_ -> !commitsWait(facts))
         .filter(primary ->
             ManagedStandbyNames.isReplaceable(primary.setting(SynchronousCommitFindings.NAMES)))
         .flatMap(primary -> {
@@ -132,6 +133,17 @@ final class RegionChecks {
               ? Stream.empty()
               : Stream.of(Hit.on(primary, "an eligible standby", "its region"));
         });
+  }
+
+  /** A primary whose commits wait acknowledges none, whatever the recorded quorum is. */
+  private static boolean commitsWait(ReadinessContext facts) {
+    return facts.synchronous()
+        && facts
+            .snapshot()
+            .observations()
+            .primary()
+            .map(it -> it.writes().waitingSinceNanos())
+            .isPresent();
   }
 
   private static Stream<Hit> unmanaged(ReadinessContext facts) {

@@ -30,6 +30,7 @@ import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
+import org.failoverdashboard.core.readiness.FindingResolutions;
 import org.failoverdashboard.core.readiness.HostFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
@@ -522,7 +523,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     String reason =
         Stream.concat(
                 began.stream().map(Finding::consequence),
-                ended.stream().map(finding -> "Resolved: " + finding.consequence()))
+                ended.stream().map(finding -> FindingResolutions.describe(finding, now)).distinct())
             .collect(Collectors.joining(" "));
     emitter.write(
         cluster.name(),

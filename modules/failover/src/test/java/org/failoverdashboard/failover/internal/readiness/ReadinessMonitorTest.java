@@ -323,6 +323,8 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     look();
     look();
     assertThat(told.getLast().payload()).containsEntry("ended", List.of("password-refused beta"));
+    assertThat(told.getLast().reason())
+        .endsWith("beta no longer has the finding password-refused.");
   }
 
   private void look() throws InterruptedException {

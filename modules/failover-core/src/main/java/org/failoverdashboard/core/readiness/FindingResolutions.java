@@ -1,0 +1,24 @@
+package org.failoverdashboard.core.readiness;
+
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Readiness;
+
+/** Describes the state after a finding has ended. Repeating its text would state the opposite. */
+public final class FindingResolutions {
+  private FindingResolutions() {}
+
+  /**
+   * A finding also ends when its server fails or changes its role. A fix is therefore claimed only
+   * where the current readiness proves it.
+   */
+  public static String describe(Finding ended, Readiness current) {
+    if (ended.check().equals("automatic-failover-off") && !current.watchedOnly()) {
+      return "Automatic failover is enabled.";
+    }
+    if (ended.node() == null && ended.severity().forbidsFailover() && current.ready()) {
+      return "The cluster is ready for failover.";
+    }
+    return "%s no longer has the finding %s."
+        .formatted(ended.node() == null ? "The cluster" : ended.node(), ended.check());
+  }
+}
