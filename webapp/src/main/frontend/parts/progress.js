@@ -19,7 +19,7 @@ const STATES = {
 const STEPS = {
   QUIESCE: "stop client writes", CUT: "detach from the former primary", PROMOTE: "promote to primary",
   REPOINT: "replicate from the new primary", PROVE: "verify with a test write", PUBLISH: "route clients to this node",
-  RESTORE: "restore primary_conninfo", RELEASE: "accept writes again", FENCE: "reject writes", LIFT: "accept writes again",
+  RESTORE: "restore primary_conninfo", RELEASE: "accept writes again", FENCE: "reject writes, if it is reachable", LIFT: "accept writes again",
   UNFENCE: "accept writes again",
 };
 
@@ -35,7 +35,7 @@ export function progress(operation, incidentPath) {
     { class: "progress", "data-state": operation.state, role: "status" },
     h("p", null, badge({ word, icon, tone }), " ", h("b", null, operation.outcome ?? underWay(operation))),
     h("ol", { class: "steps" }, operation.steps.map((step) =>
-      h("li", { "data-step": step.step }, h("time", { datetime: step.intended_at, title: utc(step.intended_at) }, clock(step.intended_at, true)), h("code", null, step.step), h("span", null, h("b", null, step.node), ` ${STEPS[step.step] ?? ""}`)))),
+      h("li", { "data-step": step.step }, h("time", { datetime: step.intended_at, title: utc(step.intended_at) }, clock(step.intended_at, true)), h("span", null, h("b", null, step.node), ` ${STEPS[step.step] ?? ""}`)))),
     operation.incident && h("p", null, h("a", { href: incidentPath(operation.incident) }, "Open the incident")),
   );
 }

@@ -62,7 +62,9 @@ final class OrderedSwitchoverIT {
       assertThat(ordered.status()).isEqualTo(202);
       assertThat(operation.path("state").asText()).as(operation.toString()).isEqualTo("COMPLETED");
       assertThat(operation.path("new_primary").asText()).isEqualTo(to.name());
-      assertThat(steps(operation)).contains("QUIESCE", "CUT", "PROMOTE", "PROVE", "REPOINT");
+      assertThat(steps(operation))
+          .contains("QUIESCE", "CUT", "PROMOTE", "PROVE", "REPOINT")
+          .doesNotContain("RESTORE", "RELEASE");
       system.until("writes on the target", () -> writesOn(writer, to));
       CommitGap gap = writer.longestGapSince(began).orElseThrow();
       OUT.printf("switchover: writes were out for %.1f ms%n", gap.length().toNanos() / 1e6);

@@ -242,7 +242,7 @@ final class FailoverStandbys {
         each.setValue(upstreamBefore(each.getKey()));
       }
     }
-    authorizer.recordIntent(
+    authorizer.record(
         Map.of(FailoverStep.CUT, List.copyOf(now.keySet())),
         () -> failoverLog.recordDetachIntent(claim, now));
     now.forEach((node, upstream) -> upstreams.putIfAbsent(node.id(), upstream));
@@ -308,12 +308,16 @@ final class FailoverStandbys {
 
   /** Starts detaching the standbys, and stores their final positions. */
   ParallelExecutor.Pending<StandbyPosition> startDetach(Collection<Node> standbys) {
+    if (!standbys.isEmpty()) {
+      report.intended(FailoverStep.CUT, standbys);
+    }
     standbys.forEach(node -> mayBeDetached.add(node.id()));
     return executor.begin(standbys, node -> runStep(FailoverStep.CUT, node, () -> detach(node)));
   }
 
   /** Detaches one standby and returns its final position. */
   StandbyPosition detachNow(Node standby) throws NodeOperationException, InterruptedException {
+    report.intended(FailoverStep.CUT, List.of(standby));
     mayBeDetached.add(standby.id());
     return authorizer.runStep(FailoverStep.CUT, standby, () -> detach(standby));
   }

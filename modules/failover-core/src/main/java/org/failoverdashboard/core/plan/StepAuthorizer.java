@@ -86,7 +86,8 @@ final class StepAuthorizer {
     steps.forEach(report::intended);
   }
 
-  private void record(Map<FailoverStep, List<Node>> steps, Recording recording)
+  /** Only records the intent. The caller reports the steps when they start. */
+  void record(Map<FailoverStep, List<Node>> steps, Recording recording)
       throws FailoverLogException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       long before = time.nanoTime();

@@ -71,7 +71,7 @@ public record Operation(
   }
 
   /**
-   * A recorded step intent.
+   * A step that was started.
    *
    * @param node the node's name
    * @param observer the instance that last executed it

@@ -54,11 +54,28 @@ public final class OperationReader {
       """
           .formatted(PendingOperationStore.UNTIL);
 
+  /**
+   * A switchover records its detach and rollback steps in advance, so only their events show
+   * whether and when they ran. Events are stored with a delay and expire, but a promotion also
+   * proves the detach.
+   */
   private static final String STEPS =
       """
-      select step, node.name, observer, intended_at
-      from failover_step join node on node.id = failover_step.node_id
-      where failover_id = ? order by intended_at, step, node.name
+      select step, node.name, failover_step.observer,
+             coalesce(started.at, intended_at) as started_at
+      from failover_step
+        join node on node.id = failover_step.node_id
+        join failover on failover.id = failover_id
+        cross join lateral (
+          select min(at) as at from event
+          where incident = failover.incident_id and type = 'failover.step_intended'
+            and payload @> jsonb_build_object('step', step, 'term', failover.term,
+                                              'nodes', jsonb_build_array(node.name))) started
+      where failover_id = ?
+        and (failover.target is null or started.at is not null
+             or step not in ('CUT', 'RESTORE', 'RELEASE')
+             or step = 'CUT' and failover.new_primary is not null)
+      order by started_at, step, node.name
       """;
 
   private final DataSource database;
@@ -111,7 +128,7 @@ public final class OperationReader {
                 row.getString(1),
                 row.getString(2),
                 row.getString(3),
-                Sql.instant(row, "intended_at")),
+                Sql.instant(row, "started_at")),
         id);
   }
 

@@ -13,6 +13,7 @@ import java.util.UUID;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
@@ -65,6 +66,41 @@ class OperationsIT extends LeaderClusterFixture {
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
     assertThat(operation(id).newPrimary()).isEqualTo("heir");
     assertThat(operation(id).endedAt()).isNotNull();
+  }
+
+  @Test
+  void stepRecordedInAdvanceIsListedOnceItRuns() throws FailoverLogException, SQLException {
+    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    FailoverClaim claim = claim(id);
+    repository()
+        .recordIntent(
+            claim,
+            Map.of(
+                FailoverStep.CUT,
+                List.of(heir),
+                FailoverStep.QUIESCE,
+                List.of(old),
+                FailoverStep.RESTORE,
+                List.of(heir),
+                FailoverStep.RELEASE,
+                List.of(old)));
+    assertThat(operation(id).steps()).extracting(Operation.Step::step).containsExactly("QUIESCE");
+
+    Sql.update(
+        database,
+        """
+        insert into event (id, stream, version, type, schema_version, at, actor_kind, actor_name,
+                           incident, reason, payload, hash)
+        values (gen_random_uuid(), 'cluster:orders', 1, 'failover.step_intended', 1, now(),
+                'observer', 'here', ?, '', ?::jsonb, sha256(''))
+        """,
+        claim.incident(),
+        "{\"step\": \"RELEASE\", \"term\": %d, \"nodes\": [\"%s\"]}"
+            .formatted(claim.term(), old.name()));
+
+    assertThat(operation(id).steps())
+        .extracting(Operation.Step::step)
+        .containsExactly("QUIESCE", "RELEASE");
   }
 
   @Test
