@@ -85,7 +85,13 @@ public final class Failover {
             claim.electorate(), nodeOperations, parallelExecutor, stepAuthorizer, time);
     this.firstWriteCheck =
         new FirstWriteCheck(
-            claim, nodeOperations, failoverLog, stepAuthorizer, report, stepTimeouts);
+            claim,
+            nodeOperations,
+            failoverLog,
+            stepAuthorizer,
+            report,
+            failoverAdvisor,
+            stepTimeouts);
     this.hooks = new FailoverHooks(claim, failoverAdvisor, stepAuthorizer, formerPrimaryFencer);
     this.standbys =
         new FailoverStandbys(

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.plan;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
@@ -41,5 +42,10 @@ public interface FailoverAdvisor {
   /** Returns the cluster's commands. There are none by default, so a warm-up cannot run one. */
   default HookRunner hooks() {
     return HookRunner.NONE;
+  }
+
+  /** Returns how long probes have shown that clients can commit on the node. Performs no I/O. */
+  default Duration committingFor(NodeId node) {
+    return Duration.ZERO;
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.plan;
 
+import java.time.Duration;
 import java.util.Collection;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.domain.DataLossEstimator;
@@ -13,11 +14,18 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * after the new primary is published.
  */
 final class FirstWriteCheck {
+  /**
+   * A probe can precede the report of the promotion by this much, and the phases must stay in
+   * order.
+   */
+  private static final Duration NEGLIGIBLE_DELAY = Duration.ofMillis(500);
+
   private final FailoverClaim claim;
   private final NodeOperations nodeOperations;
   private final FailoverLog failoverLog;
   private final StepAuthorizer stepAuthorizer;
   private final FailoverListener report;
+  private final FailoverAdvisor advisor;
   private final StepTimeouts stepTimeouts;
   private boolean awaitsStandby;
 
@@ -27,12 +35,14 @@ final class FirstWriteCheck {
       FailoverLog failoverLog,
       StepAuthorizer stepAuthorizer,
       FailoverListener report,
+      FailoverAdvisor advisor,
       StepTimeouts stepTimeouts) {
     this.claim = claim;
     this.nodeOperations = nodeOperations;
     this.failoverLog = failoverLog;
     this.stepAuthorizer = stepAuthorizer;
     this.report = report;
+    this.advisor = advisor;
     this.stepTimeouts = stepTimeouts;
   }
 
@@ -42,15 +52,15 @@ final class FirstWriteCheck {
    */
   void verify(Node primary, Collection<Node> followers)
       throws NodeOperationException, FailoverLogException, InterruptedException {
+    Duration delay = delay(primary);
     if (acknowledged(primary, followers)) {
-      report.writable(primary);
+      report.writable(primary, delay);
       return;
     }
     switch (write(primary, false)) {
-      case ACKNOWLEDGED -> report.writable(primary);
+      case ACKNOWLEDGED -> report.writable(primary, delay);
       case LOCAL -> {
         awaitsStandby = true;
-        failoverLog.awaitsStandby(claim);
         report.awaitingStandby(primary);
       }
     }
@@ -59,11 +69,24 @@ final class FirstWriteCheck {
   /** Repeats the check after the standbys stream, and returns whether commits are acknowledged. */
   boolean verifyAgain(Node primary, Collection<Node> streaming)
       throws FailoverLogException, InterruptedException {
+    Duration delay = delay(primary);
     if (awaitsStandby && acknowledged(primary, streaming)) {
       awaitsStandby = false;
-      report.writable(primary);
+      report.writable(primary, delay);
+    }
+    if (awaitsStandby) {
+      failoverLog.awaitsStandby(claim);
     }
     return !awaitsStandby;
+  }
+
+  /**
+   * Returns how much later than a client this check starts its write, for example after waiting for
+   * a slow standby or a new leader instance. That time is not part of the outage.
+   */
+  private Duration delay(Node primary) {
+    Duration delay = advisor.committingFor(primary.id());
+    return delay.compareTo(NEGLIGIBLE_DELAY) > 0 ? delay : Duration.ZERO;
   }
 
   private boolean acknowledged(Node primary, Collection<Node> followers)

@@ -63,6 +63,16 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   }
 
   @Override
+  public Duration committingFor(NodeId node) {
+    return supervisorContext
+        .monitors()
+        .cluster(cluster)
+        .flatMap(observed -> observed.observations().node(node))
+        .flatMap(observed -> observed.writes().committingFor(supervisorContext.time().nanoTime()))
+        .orElse(Duration.ZERO);
+  }
+
+  @Override
   public HookRunner hooks() {
     return supervisorContext.hooks();
   }

@@ -161,6 +161,12 @@ public interface FailoverRepository extends FailoverLog {
    */
   void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException;
 
+  /**
+   * Records that commits no longer wait after this failover. Returns true only for the first
+   * caller.
+   */
+  boolean markCommitsResumed(UUID failover) throws FailoverLogException;
+
   /** Marks a node as rejoined. Returns true only for the first caller. */
   boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException;
 

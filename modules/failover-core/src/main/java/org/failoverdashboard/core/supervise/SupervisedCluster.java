@@ -144,7 +144,18 @@ public final class SupervisedCluster {
   void recovered(DecisionSnapshot snapshot) {
     OpenIncident open = incident;
     incident = null;
-    transition(Trigger.RECOVER);
+    // Blocked commits are diagnosed only after the stall limit, and belong to the failover's
+    // outage.
+    boolean stillWaiting =
+        state == SupervisorState.AWAITING_STANDBY
+            && snapshot
+                .observations()
+                .primary()
+                .map(it -> it.writes().waitingSinceNanos())
+                .isPresent();
+    if (!stillWaiting) {
+      transition(Trigger.RECOVER);
+    }
     if (open != null
         && open.recorded()
         && (supervisorContext.leadership().leading() || open.closesLocally())) {

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
@@ -288,5 +289,21 @@ final class FailoverTest extends DeadPrimary {
     assertThat(world.log)
         .containsSubsequence(
             "awaiting beta", "published beta", "prove beta", "writable beta", "streaming again");
+  }
+
+  @Test
+  void lateWriteCheckDoesNotExtendTheOutage() throws InterruptedException {
+    world.standbysAcknowledge = false;
+    world.onCall(
+        "record PUBLISH beta",
+        () -> {
+          world.standbysAcknowledge = true;
+          world.committingFor = Duration.ofSeconds(8);
+        });
+
+    failover().resume(FailoverProgress.NONE);
+
+    assertThat(world.outageEndedAgo).hasSeconds(8);
+    assertThat(world.log).doesNotContain("record AWAITS STANDBY");
   }
 }

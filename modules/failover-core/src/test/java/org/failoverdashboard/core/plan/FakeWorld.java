@@ -85,6 +85,8 @@ class FakeWorld
   String state = "RUNNING";
   boolean leading = true;
   boolean standbysAcknowledge = true;
+  Duration committingFor = Duration.ZERO;
+  Duration outageEndedAgo = Duration.ZERO;
 
   /** What a write that waits for the standbys is answered with, and one that does not. */
   WriteDurability acknowledged = WriteDurability.ACKNOWLEDGED;
@@ -444,6 +446,17 @@ class FakeWorld
   @Override
   public void writable(Node node) {
     log.add("writable " + node.name());
+  }
+
+  @Override
+  public void writable(Node node, Duration ago) {
+    outageEndedAgo = ago;
+    writable(node);
+  }
+
+  @Override
+  public Duration committingFor(NodeId node) {
+    return committingFor;
   }
 
   @Override

@@ -85,7 +85,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
     assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.published).isEqualTo("beta");
     assertThat(world.log)
-        .containsSubsequence("prove beta locally", "record AWAITS STANDBY", "awaiting beta")
+        .containsSubsequence("prove beta locally", "awaiting beta", "record AWAITS STANDBY")
         .doesNotContain("prove beta", "writable beta", "streaming again");
   }
 

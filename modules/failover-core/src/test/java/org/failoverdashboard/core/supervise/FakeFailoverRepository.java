@@ -262,6 +262,12 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
+  public boolean markCommitsResumed(UUID failover) {
+    log.add("commits resumed");
+    return firstToSay;
+  }
+
+  @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) {
     log.add("rejoined");
     return firstToSay;

@@ -119,20 +119,20 @@ public final class WriteProbe {
    */
   static Duration pause(Policy policy, ClusterObservations seen) {
     Duration interval = policy.writeProbeInterval();
-    boolean failed =
+    Duration limit =
         seen.primary()
             .map(primary -> primary.writes().check())
-            .filter(check ->
+            .map(check ->
                 switch (check.result()) {
-                  case WriteCheck.Refused _,
-                      WriteCheck.Stuck _,
-                      WriteCheck.Unconfirmed _,
-                      WriteCheck.NoRoom _ ->
-                      true;
-                  case WriteCheck.Accepted _, WriteCheck.Fenced _ -> false;
+                  // A write that is already waiting completes together with the first client
+                  // commit.
+                  case WriteCheck.Unconfirmed _ -> SECOND_TRY;
+                  case WriteCheck.Refused _, WriteCheck.Stuck _, WriteCheck.NoRoom _ ->
+                      AFTER_TROUBLE;
+                  case WriteCheck.Accepted _, WriteCheck.Fenced _ -> interval;
                 })
-            .isPresent();
-    return failed && interval.compareTo(AFTER_TROUBLE) > 0 ? AFTER_TROUBLE : interval;
+            .orElse(interval);
+    return interval.compareTo(limit) > 0 ? limit : interval;
   }
 
   /**

@@ -47,6 +47,14 @@ class WriteStallDetectorTest {
                 + " connected: none");
   }
 
+  @Test
+  void unconfirmedWriteIsRepeatedWithinASecond() {
+    answered(10_000).checked("eu", new WriteCheck.Unconfirmed());
+
+    assertThat(WriteProbe.pause(Policy.DEFAULT, observationScenario.seen()))
+        .isLessThan(Duration.ofSeconds(1));
+  }
+
   /** Otherwise the failure would count for five minutes. */
   @Test
   void rejectedWriteIsRetriedSoon() {

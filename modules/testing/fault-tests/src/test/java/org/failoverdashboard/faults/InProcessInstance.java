@@ -2,6 +2,7 @@ package org.failoverdashboard.faults;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 
@@ -9,15 +10,14 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 final class InProcessInstance implements AutoCloseable {
   private final InstanceNetwork network;
   private final ShiftedTime time = new ShiftedTime();
-  private final List<EmittedEvent> told = new CopyOnWriteArrayList<>();
+  private final List<DomainEvent> events = new CopyOnWriteArrayList<>();
   private final String cluster;
   private final LabInstance labInstance;
 
   InProcessInstance(LabInstanceSettings settings, InstanceNetwork network, String cluster) {
     this.network = network;
     this.cluster = cluster;
-    this.labInstance =
-        new LabInstance(settings, time, event -> told.add(EmittedEvent.of(event))).start();
+    this.labInstance = new LabInstance(settings, time, events::add).start();
   }
 
   String name() {
@@ -53,11 +53,15 @@ final class InProcessInstance implements AutoCloseable {
   }
 
   List<EmittedEvent> told() {
-    return told;
+    return events.stream().map(EmittedEvent::of).toList();
+  }
+
+  List<DomainEvent> events() {
+    return events;
   }
 
   void forget() {
-    told.clear();
+    events.clear();
   }
 
   @Override

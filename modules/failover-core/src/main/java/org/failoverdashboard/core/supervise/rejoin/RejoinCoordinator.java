@@ -3,9 +3,12 @@ package org.failoverdashboard.core.supervise.rejoin;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +17,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.domain.RepointCandidate;
 import org.failoverdashboard.core.domain.StandbyNameResolver;
+import org.failoverdashboard.core.plan.FailoverListener;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -177,6 +181,8 @@ public final class RejoinCoordinator {
     if (old == null || primary == null || isOfAnotherDatabase(old, primary)) {
       return;
     }
+    boolean commitsWait =
+        rejoinCandidate.awaited() && !endOutage(rejoinCandidate, cluster, primary);
     boolean unfenced =
         SuccessorDetector.rejectsProbes(old)
             && !old.node().maintenance()
@@ -187,7 +193,7 @@ public final class RejoinCoordinator {
     }
     boolean leadsAgain = old.node().equals(primary.node());
     if (leadsAgain || streams(old, primary)) {
-      if (!rejoinCandidate.awaited() || hasSynchronousStandby(primary)) {
+      if (!commitsWait) {
         String how = leadsAgain ? " is the primary again" : " streams as a standby again";
         rejoined(rejoinCandidate, cluster.cluster(), old.node(), how);
       }
@@ -216,6 +222,40 @@ public final class RejoinCoordinator {
               unfenced || !rejoinCandidate.lossless(),
               unfenced));
     }
+  }
+
+  /**
+   * Ends the outage of a failover that left commits blocked. Any standby or a changed setting can
+   * release them, so this does not wait for the former primary.
+   *
+   * @return false while commits are still blocked
+   */
+  private boolean endOutage(
+      RejoinCandidate candidate, ClusterObservations cluster, NodeObservations primary)
+      throws FailoverLogException {
+    if (primary.writes().committingFor(time.nanoTime()).isEmpty()) {
+      return false;
+    }
+    if (failoverRepository.markCommitsResumed(Objects.requireNonNull(candidate.failover()))) {
+      String name = cluster.cluster().name();
+      UUID incident = Objects.requireNonNull(candidate.incident());
+      FailoverListener report =
+          new OpenIncident(incident, name, "", "", OptionalLong.empty(), observer(), emitter)
+              .report(name, candidate.term());
+      report.writable(
+          primary.node(), primary.writes().committingFor(time.nanoTime()).orElseThrow());
+      List<Node> streaming = new ArrayList<>();
+      List<Node> missing = new ArrayList<>();
+      for (NodeObservations node : cluster.others()) {
+        if (streams(node, primary) || cluster.sends(primary, node)) {
+          streaming.add(node.node());
+        } else if (!node.node().id().equals(candidate.node())) {
+          missing.add(node.node());
+        }
+      }
+      report.streamingAgain(streaming, missing);
+    }
+    return true;
   }
 
   /** Its address leads to another cluster's server by now. */
@@ -275,21 +315,12 @@ public final class RejoinCoordinator {
       write(rejoinCandidate.incident(), cluster, node, "node.rejoined", reason);
       return;
     }
-    phase(rejoinCandidate, cluster, node, IncidentPhase.REJOINED, reason);
-    if (rejoinCandidate.awaited()) {
-      String writable = reason + ": commits are acknowledged";
-      phase(rejoinCandidate, cluster, node, IncidentPhase.WRITABLE, writable);
-      phase(rejoinCandidate, cluster, node, IncidentPhase.STREAMING_AGAIN, reason);
-    }
-  }
-
-  private void phase(
-      RejoinCandidate rejoinCandidate,
-      Cluster cluster,
-      Node node,
-      IncidentPhase phase,
-      String reason) {
-    write(rejoinCandidate.incident(), cluster, node, OpenIncident.type(phase), reason);
+    write(
+        rejoinCandidate.incident(),
+        cluster,
+        node,
+        OpenIncident.type(IncidentPhase.REJOINED),
+        reason);
   }
 
   private boolean due(NodeObservations node, NodeObservations primary) {
@@ -417,12 +448,6 @@ public final class RejoinCoordinator {
   private boolean mayBeTouched(Cluster cluster, NodeObservations old) {
     boolean handsOff = cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
     return !handsOff && !old.node().maintenance() && !old.acceptsWrites();
-  }
-
-  private static boolean hasSynchronousStandby(NodeObservations primary) {
-    return primary.current().stream()
-        .flatMap(state -> state.senders().stream())
-        .anyMatch(ServerState.Sender::synchronous);
   }
 
   private static boolean streams(NodeObservations old, NodeObservations primary) {

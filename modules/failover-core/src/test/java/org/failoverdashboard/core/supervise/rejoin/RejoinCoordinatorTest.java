@@ -532,7 +532,20 @@ class RejoinCoordinatorTest {
     room.seen = failedOver().streams("alpha", 1100, 2, "beta").sends("beta", 2, "alpha", "sync");
     rejoinCoordinator.reconcile();
     assertThat(room.eventTypes())
-        .containsExactly("incident.rejoined", "incident.writable", "incident.streaming_again");
+        .containsExactly("incident.writable", "incident.streaming_again", "incident.rejoined");
+  }
+
+  @Test
+  void outageEndsWhenAnotherStandbyReleasesCommits() throws FailoverLogException {
+    leftOver(true);
+    room.seen = failedOver().refuses("alpha").sends("beta", 2, "gamma", "sync");
+    room.advance(Duration.ofSeconds(5));
+
+    rejoinCoordinator.reconcile();
+
+    assertThat(room.eventTypes()).containsExactly("incident.writable", "incident.streaming_again");
+    assertThat(room.events.getFirst().payload()).containsEntry("node", "beta");
+    assertThat(room.events.getFirst().at()).isBeforeOrEqualTo(room.now().minusSeconds(5));
   }
 
   @Test

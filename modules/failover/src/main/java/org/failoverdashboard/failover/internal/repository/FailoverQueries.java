@@ -236,6 +236,11 @@ final class FailoverQueries {
     return change(sql, cluster, node, rejoinCandidate.failover(), node);
   }
 
+  boolean markCommitsResumed(UUID failover) throws FailoverLogException {
+    return change(
+        "update failover set awaits_standby = false where id = ? and awaits_standby", failover);
+  }
+
   List<RejoinFailure> rejoinFailures() throws FailoverLogException {
     return statements.read(
         "select node_id, cause, retry_requested from rejoin_failure",

@@ -555,6 +555,11 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   @Override
+  public boolean markCommitsResumed(UUID failover) throws FailoverLogException {
+    return rows.markCommitsResumed(failover);
+  }
+
+  @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
     return rows.rejoined(rejoinCandidate);
   }

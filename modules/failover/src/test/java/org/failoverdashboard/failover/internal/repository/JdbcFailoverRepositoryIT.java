@@ -428,6 +428,10 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(repository(second).rejoinCandidates())
         .singleElement()
         .satisfies(rejoinCandidate -> assertThat(rejoinCandidate.awaited()).isTrue());
+
+    assertThat(repository(second).markCommitsResumed(claim.id())).isTrue();
+    assertThat(repository(first).markCommitsResumed(claim.id())).as("a second time").isFalse();
+    assertThat(repository(second).rejoinCandidates()).singleElement().matches(it -> !it.awaited());
   }
 
   @Test

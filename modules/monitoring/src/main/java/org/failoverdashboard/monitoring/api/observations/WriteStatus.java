@@ -1,5 +1,8 @@
 package org.failoverdashboard.monitoring.api.observations;
 
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,31 +13,56 @@ import org.jspecify.annotations.Nullable;
  *     monotonic clock; null while there are enough
  * @param connectFailure why new connections fail although established sessions work; null if they
  *     succeed
+ * @param committingSinceNanos since when every probe has found a writable primary with enough
+ *     synchronous standbys, and no test write has failed; otherwise null
  */
 public record WriteStatus(
     @Nullable WriteCheck check,
     @Nullable Long waitingSinceNanos,
-    ProbeResult.@Nullable Failed connectFailure) {
+    ProbeResult.@Nullable Failed connectFailure,
+    @Nullable Long committingSinceNanos) {
   /** Nothing is known. */
-  public static final WriteStatus UNKNOWN = new WriteStatus(null, null, null);
+  public static final WriteStatus UNKNOWN = new WriteStatus(null, null, null, null);
 
   /** Returns the status after a successful probe. */
   WriteStatus after(Observation observation, ServerState state) {
     if (!state.commitsLackStandbys()) {
-      return new WriteStatus(check, null, connectFailure);
+      Long since = Objects.requireNonNullElse(committingSinceNanos, observation.atNanos());
+      boolean writable = !state.inRecovery() && !state.readOnly();
+      return new WriteStatus(check, null, connectFailure, writable ? since : null);
     }
     return waitingSinceNanos == null
-        ? new WriteStatus(check, observation.atNanos(), connectFailure)
+        ? new WriteStatus(check, observation.atNanos(), connectFailure, null)
         : this;
   }
 
   /** Returns the status after a test write. */
   WriteStatus withCheck(@Nullable WriteCheck latest) {
-    return new WriteStatus(latest, waitingSinceNanos, connectFailure);
+    return new WriteStatus(
+        latest, waitingSinceNanos, connectFailure, failed(latest) ? null : committingSinceNanos);
   }
 
   /** Returns the status after an attempt to open a new connection. */
   WriteStatus connectChecked(ProbeResult.@Nullable Failed failure) {
-    return new WriteStatus(check, waitingSinceNanos, failure);
+    return new WriteStatus(check, waitingSinceNanos, failure, committingSinceNanos);
+  }
+
+  /** Returns how long clients have been able to commit; empty if they cannot. */
+  public Optional<Duration> committingFor(long nowNanos) {
+    return committingSinceNanos == null || failed(check)
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(nowNanos - committingSinceNanos));
+  }
+
+  private static boolean failed(@Nullable WriteCheck check) {
+    return check != null
+        && switch (check.result()) {
+          case WriteCheck.Accepted _, WriteCheck.Fenced _ -> false;
+          case WriteCheck.Unconfirmed _,
+              WriteCheck.Stuck _,
+              WriteCheck.Refused _,
+              WriteCheck.NoRoom _ ->
+              true;
+        };
   }
 }

@@ -151,6 +151,11 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
+  public boolean markCommitsResumed(UUID failover) throws FailoverLogException {
+    return write(tables -> sql.markCommitsResumed(tables, failover));
+  }
+
+  @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
     return write(tables -> sql.rejoined(tables, rejoinCandidate));
   }

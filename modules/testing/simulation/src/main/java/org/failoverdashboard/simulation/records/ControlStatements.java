@@ -415,6 +415,10 @@ public final class ControlStatements {
         .isPresent();
   }
 
+  public boolean markCommitsResumed(ControlTables tables, UUID failover) {
+    return find(tables, failover).map(FailoverRow::resumeCommits).orElse(false);
+  }
+
   public boolean rejoined(ControlTables tables, RejoinCandidate rejoinCandidate) {
     boolean fenced = tables.fenced().remove(rejoinCandidate.node()) != null;
     UUID failover = rejoinCandidate.failover();

@@ -120,6 +120,12 @@ final class FailoverRow {
     awaitsStandby = true;
   }
 
+  boolean resumeCommits() {
+    boolean waited = awaitsStandby;
+    awaitsStandby = false;
+    return waited;
+  }
+
   boolean awaitsStandby() {
     return awaitsStandby;
   }
