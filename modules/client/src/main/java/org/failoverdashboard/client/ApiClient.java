@@ -105,28 +105,34 @@ public final class ApiClient {
     return write("POST", path, mediaType, body, null);
   }
 
+  public void delete(String path) {
+    write("DELETE", path, JSON, new byte[0], null);
+  }
+
   private JsonNode write(
       String method, String path, String mediaType, byte[] body, @Nullable String etag) {
-    return json(
-        accepted(
-            send(
-                API + path,
-                WRITE_TIMEOUT_MS,
-                connection -> {
-                  connection.setRequestProperty("Authorization", authorization.get());
-                  connection.setRequestProperty("Content-Type", mediaType);
-                  // HttpURLConnection repeats a request if the connection closes before the
-                  // response.
-                  connection.setRequestProperty("Idempotency-Key", requestIds.get().toString());
-                  if (etag != null) {
-                    connection.setRequestProperty("If-Match", etag);
-                  }
-                  connection.setRequestMethod(method);
-                  connection.setDoOutput(true);
-                  try (OutputStream out = connection.getOutputStream()) {
-                    out.write(body);
-                  }
-                })));
+    Reply reply =
+        send(
+            API + path,
+            WRITE_TIMEOUT_MS,
+            connection -> {
+              connection.setRequestProperty("Authorization", authorization.get());
+              connection.setRequestProperty("Content-Type", mediaType);
+              // HttpURLConnection repeats a request if the connection closes before the
+              // response.
+              connection.setRequestProperty("Idempotency-Key", requestIds.get().toString());
+              if (etag != null) {
+                connection.setRequestProperty("If-Match", etag);
+              }
+              connection.setRequestMethod(method);
+              connection.setDoOutput(true);
+              try (OutputStream out = connection.getOutputStream()) {
+                out.write(body);
+              }
+            });
+    return reply.status() == HttpURLConnection.HTTP_NO_CONTENT
+        ? JsonTrees.object()
+        : json(accepted(reply));
   }
 
   /** Returns the health report, which needs no credentials and also comes with HTTP 503. */

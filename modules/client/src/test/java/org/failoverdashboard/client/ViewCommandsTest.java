@@ -44,6 +44,36 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
+  void showIncludesARunningOrFailedJob() {
+    respond("/clusters/billing/status", "200 " + CLUSTER);
+    String jobs =
+        "200 {'items':[{'id':'7','cluster':'billing','kind':'RESTART','state':'%s','detail':'Waiting for c.','steps':[{'state':'COMPLETED'},{}]}]}";
+    respond(
+        "/clusters/billing/jobs",
+        jobs.formatted("RUNNING"),
+        jobs.formatted("FAILED"),
+        jobs.formatted("COMPLETED"));
+    run(0, "show billing");
+    assertThat(out)
+        .contains(
+            "restart running, 1 of 2 steps completed: Waiting for c.", "wait 7 --cluster billing");
+    run(0, "show billing");
+    assertThat(out).contains("restart failed");
+    run(0, "show billing");
+    assertThat(out).doesNotContain("Job:");
+  }
+
+  @Test
+  void eventsAreFilteredByClusterIncidentAndType() {
+    respond(
+        "/events",
+        "200 {'items':[{'type':'alert.opened'},{'type':'node.rejoin_failed','reason':'disk full'}]}");
+    run(0, "events a&b --incident 7 --type node");
+    assertThat(requests.getLast().line()).contains("?stream=cluster%3Aa%26b&correlation=7&");
+    assertThat(out).hasLineCount(2).contains("disk full");
+  }
+
+  @Test
   void escapesServerTextInTablesJsonAndErrors() throws IOException {
     String hostile = "\\u001b[2J\\u009b1m\\r\\u202e\\nforged";
     String printable = "[ -~\n]+";

@@ -11,9 +11,13 @@ public final class ClientCommands {
           ShowCommand.class,
           ReadinessCommand.class,
           HistoryCommand.class,
+          EventsCommand.class,
+          LostTransactionsCommand.class,
           AlertsCommand.class,
+          SilenceCommand.class,
           SwitchoverCommand.class,
           FailoverCommand.class,
+          DrillCommand.class,
           CommitAloneCommand.class,
           PauseCommand.class,
           ResumeCommand.class,
@@ -24,6 +28,7 @@ public final class ClientCommands {
           RegionMoveCommand.Evacuate.class,
           RegionMoveCommand.Failback.class,
           WaitCommand.class,
+          PolicyCommand.class,
           InventoryCommand.class,
           StatusCommand.class);
 

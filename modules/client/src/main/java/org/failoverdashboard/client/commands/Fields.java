@@ -84,7 +84,7 @@ final class Fields {
 
   /** Formats a data loss. Zero known bytes do not prove that nothing was lost. */
   static String loss(JsonNode object, String bytesField) {
-    if (object.path("loss_excluded").asBoolean()) {
+    if (object.path("loss_excluded").asBoolean() && object.path(bytesField).asLong() == 0) {
       return "none";
     }
     if (!object.hasNonNull(bytesField)
@@ -95,6 +95,14 @@ final class Fields {
     return object.path(bytesField).asLong() > 0
         ? "at least " + size(object, bytesField) + " of WAL"
         : "possible";
+  }
+
+  /** The API keeps the state RESOLVED while an incident still needs attention. */
+  static String incidentState(JsonNode incident) {
+    return (incident.path("awaiting_protection").asBoolean()
+            ? "not protected yet"
+            : label(incident, "state"))
+        + (incident.path("loss_unreviewed").asBoolean() ? ", review data loss" : "");
   }
 
   /** Returns a further line of output, or nothing if the value is empty. */

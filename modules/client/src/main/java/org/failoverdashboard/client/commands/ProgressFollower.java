@@ -31,17 +31,24 @@ final class ProgressFollower {
       description = "Stop waiting after this time, such as 10m, and exit with 4.")
   @Nullable Duration timeout;
 
+  /** The timeout covers all operations of a command. */
+  private @Nullable Long firstPollNanos;
+
   /** Follows an operation that this command has just started. */
   ExitStatus followNew(
       ClientSession session, JsonNode accepted, Function<JsonNode, Progress> reader) {
     Progress progress = reader.apply(accepted);
+    announce(session, progress);
+    ExitStatus status = follow(session, accepted, reader, Progress::needsUser);
+    return noWait && status == ExitStatus.PENDING && !progress.needsUser() ? ExitStatus.OK : status;
+  }
+
+  static void announce(ClientSession session, Progress accepted) {
     session.printMessage(
         "\nAccepted. It continues if you disconnect. To reconnect: "
             + Cli.name()
             + " wait "
-            + progress.waitArguments());
-    ExitStatus status = follow(session, accepted, reader, Progress::needsUser);
-    return noWait && status == ExitStatus.PENDING && !progress.needsUser() ? ExitStatus.OK : status;
+            + accepted.waitArguments());
   }
 
   /**
@@ -52,8 +59,21 @@ final class ProgressFollower {
       JsonNode initial,
       Function<JsonNode, Progress> reader,
       Predicate<Progress> stopEarly) {
-    long start = session.time().nanoTime();
-    long lastResponse = start;
+    JsonNode last = poll(session, initial, reader, stopEarly);
+    Progress progress = reader.apply(last);
+    session.printResult(last, progress.summary());
+    return progress.status();
+  }
+
+  /** Like {@link #follow}, but returns the last response instead of printing it. */
+  JsonNode poll(
+      ClientSession session,
+      JsonNode initial,
+      Function<JsonNode, Progress> reader,
+      Predicate<Progress> stopEarly) {
+    long lastResponse = session.time().nanoTime();
+    long start = firstPollNanos == null ? lastResponse : firstPollNanos;
+    firstPollNanos = start;
     boolean connected = true;
     Set<String> printed = Set.of();
     JsonNode current = initial;
@@ -70,8 +90,7 @@ final class ProgressFollower {
           || noWait
           || stopEarly.test(progress)
           || (timeout != null && elapsed.compareTo(timeout) >= 0)) {
-        session.printResult(current, progress.summary());
-        return progress.status();
+        return current;
       }
       session.sleep(POLL_INTERVAL);
       try {

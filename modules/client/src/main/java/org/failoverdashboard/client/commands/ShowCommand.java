@@ -14,12 +14,16 @@ import java.util.Set;
 import java.util.function.Function;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ApiException;
+import org.failoverdashboard.client.Cli;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.Table;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "show", description = "Show a cluster's nodes, versions and pending restarts.")
+@Command(
+    name = "show",
+    description = "Show a cluster's nodes, running job, versions and pending restarts.")
 final class ShowCommand extends ViewCommand {
   @Parameters(paramLabel = "CLUSTER", description = "The cluster's name.")
   String cluster = "";
@@ -46,9 +50,39 @@ final class ShowCommand extends ViewCommand {
         details.apply(path + "/versions").path("items"),
         "node",
         List.of("version", "pending_restart"));
+    view.set("job", currentJob(details.apply(path + "/jobs").path("items")));
     return view.set(
         "scheduled_switchover",
         SwitchoverCommand.scheduled(details.apply("/scheduled-switchovers"), cluster).orElse(null));
+  }
+
+  /** Returns the running job, or else the newest one if it failed. */
+  private static @Nullable JsonNode currentJob(JsonNode jobs) {
+    return jobs.valueStream()
+        .filter(job -> Set.of("RUNNING", "CANCELING").contains(text(job, "state")))
+        .findFirst()
+        .orElse(text(jobs, "0/state").equals("FAILED") ? jobs.get(0) : null);
+  }
+
+  private static void addJob(Table summary, JsonNode job) {
+    JsonNode steps = job.path("steps");
+    summary.add(
+        "Job:",
+        "%s %s, %d of %d steps completed: %s"
+            .formatted(
+                label(job, "kind"),
+                label(job, "state"),
+                steps.valueStream().filter(step -> text(step, "state").equals("COMPLETED")).count(),
+                steps.size(),
+                text(job, "detail")));
+    JsonNode copy = job.path("copy");
+    if (copy.isObject()) {
+      summary.add(
+          "Copied:",
+          size(copy, "bytes_done")
+              + (copy.hasNonNull("bytes_total") ? " of " + size(copy, "bytes_total") : ""));
+    }
+    summary.add("Details:", Cli.name() + " wait " + Progress.ofJob(job).waitArguments());
   }
 
   private static void addToNodes(
@@ -108,6 +142,9 @@ final class ShowCommand extends ViewCommand {
                 + ": "
                 + text(view, "verdict/reason")
             : "");
+    if (view.hasNonNull("job")) {
+      addJob(summary, view.path("job"));
+    }
     return summary + "\n\n" + nodes + line("", notes.toString());
   }
 }

@@ -1,0 +1,86 @@
+package org.failoverdashboard.client.commands;
+
+import static org.failoverdashboard.client.commands.Fields.label;
+import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.loss;
+import static org.failoverdashboard.client.commands.Fields.text;
+import static org.failoverdashboard.client.commands.Fields.timestamp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.failoverdashboard.client.Table;
+
+/** Formats an incident and its lost-transactions reports. */
+final class LostTransactionsView {
+  private LostTransactionsView() {}
+
+  /**
+   * @param limit the number of transactions to list for each report
+   */
+  static String render(JsonNode view, int limit) {
+    JsonNode incident = view.path("incident");
+    Table summary = new Table("Incident:", text(incident, "id"));
+    summary.add("Cluster:", text(incident, "cluster"));
+    summary.add("Kind:", label(incident, "kind"));
+    summary.add("Started:", timestamp(incident, "started_at"));
+    summary.add("State:", Fields.incidentState(incident));
+    summary.add("Data loss:", loss(incident, "rpo_bytes"));
+    if (incident.hasNonNull("loss_review")) {
+      summary.add(
+          "Reviewed:",
+          "%s by %s: %s"
+              .formatted(
+                  timestamp(incident, "loss_review/at"),
+                  text(incident, "loss_review/by/name"),
+                  text(incident, "loss_review/note")));
+    }
+    StringJoiner reports =
+        new StringJoiner("\n\n")
+            .setEmptyValue(
+                "No report is available. It is created when rejoin.sh finds diverged WAL on the former primary.");
+    view.path("items").forEach(report -> reports.add(report(report, limit)));
+    return summary + "\n\n" + reports;
+  }
+
+  private static String report(JsonNode report, int limit) {
+    Table tables = new Table("TABLE", "INSERTS", "UPDATES", "DELETES", "SAVED ROWS", "ID");
+    for (JsonNode table : report.path("tables")) {
+      tables.add(
+          text(table, "table"),
+          text(table, "inserts"),
+          text(table, "updates"),
+          text(table, "deletes"),
+          text(table, "rows"),
+          text(table, "id"));
+    }
+    Table transactions = new Table("COMMITTED", "XID", "TABLES");
+    report
+        .path("transactions")
+        .valueStream()
+        .limit(limit)
+        .forEach(item ->
+            transactions.add(
+                timestamp(item, "committed_at"),
+                text(item, "xid"),
+                String.join(", ", item.findValuesAsText("table"))));
+    // An older server does not say whether its count is complete.
+    String headline =
+        report
+            .path("summary")
+            .asText("At least " + text(report, "transaction_count") + " transactions");
+    return "%s on %s after %s."
+            .formatted(headline, text(report, "node"), text(report, "diverged_at"))
+        + line("Saved on its host in ", text(report, "saved/directory"))
+        + line("\n", tables.orElse(""))
+        + line("\n", transactions.orElse(""))
+        + (report.path("transactions").size() > limit ? "\nRaise --limit to list more." : "")
+        + line(
+            "",
+            report
+                .path("limitations")
+                .valueStream()
+                .map(note -> line("Note: ", note.asText()))
+                .collect(Collectors.joining()));
+  }
+}
