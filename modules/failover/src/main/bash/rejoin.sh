@@ -462,7 +462,7 @@ scan_wal() { # PROGRAM
       function found(pattern) { return match($0, pattern) ? substr($0, RSTART, RLENGTH) : "" }
       function digits(text) { gsub(/[^0-9]/, "", text); return text }
       function sortable(lsn, half) { split(lsn, half, "/"); sub(/^0+/, "", half[1]); sub(/^0+/, "", half[2]); return sprintf("x%8s%8s", half[1], half[2]) }
-      !/^rmgr: (Heap|Transaction|LogicalMessage|XLOG)/ { next }
+      !/^rmgr: (Heap|Storage|Transaction|LogicalMessage|XLOG)/ { next }
       {
         if (split(found("tx: +[0-9]+, lsn: [0-9A-F]+/[0-9A-F]+, prev [0-9A-F/]+, desc: [A-Z_]+"), word, /,? +/) != 8) next
         xid = word[2]; at = word[4]; type = word[8]; file = ""
@@ -524,14 +524,46 @@ list_transactions() {
     }'
 }
 
-# Lists where the lost transactions wrote row versions, so that no table needs a sequential scan.
+# Lists where the lost transactions wrote row versions, so that only a rewritten table needs a sequential scan. The source
+# of a version is the number of the change that inserted its row: 0 if the row is older, and -1 if the WAL does not tell.
 locate_rows() {
   scan_wal '
-    BEGIN { while ((getline line < "xids") > 0) { split(line, word, "\t"); lost[word[1]] }; printf "" > "blocks" }
-    file != "" && type != "DELETE" && (xid in lost) {
-      if (rows >= row_limit + 0) { print "" > "limited"; exit }
-      rows += count
-      print file "\t" block "\t" (type ~ /UPDATE/ ? digits(found("new[ _]off:? [0-9]+")) : 0) "\t" xid > "blocks"
+    function emit(kind, item, source) { print ++number "\t" kind "\t" file "\t" block + 0 "\t" item "\t" xid "\t" source > "changes" }
+    function add_version(kind, item, source) { sources[file, block, item] = source; emit(kind, item, source) }
+    function end_version(page, item, source) {
+      if (!((file, page, item) in sources)) return ((file in created) || (file, page) in copied) ? -1 : 0
+      source = sources[file, page, item]; delete sources[file, page, item]
+      return source
+    }
+    BEGIN { while ((getline line < "xids") > 0) { split(line, word, "\t"); lost[word[1]] }; printf "" > "changes" }
+    # CREATE TABLE may create its file before it has a transaction ID.
+    type == "CREATE" && ((xid in lost) || xid == 0 && sortable(at) >= sortable(diverged)) {
+      if (!(n = split(found("(base|pg_tblspc/[0-9]+/[A-Z0-9_]+)/[0-9]+/[0-9]+$"), word, "/"))) next
+      file = (n == 3 ? 1663 : word[2]) "/" word[n - 1] "/" word[n]
+      created[file]; emit("create", 0, 0)
+      next
+    }
+    file == "" || !(xid in lost) { next }
+    { item = digits(found("off:? [0-9]+")) }
+    type == "DELETE" {
+      source = end_version(block, item)
+      if (/flags:? 0x[13579BDF]/) emit("move", 0, source) # XLH_DELETE_IS_PARTITION_MOVE
+      else if (source <= 0 && !deleted[file]++) emit("delete", 0, source)
+      next
+    }
+    rows >= row_limit + 0 { print "" > "limited"; emit("limit", 0, 0); exit }
+    { rows += count }
+    type == "INSERT" { add_version("insert", item, number + 1) }
+    type ~ /UPDATE/ {
+      page = split(found("#1: rel [0-9/]+ blk [0-9]+"), word, " ") ? word[5] : block
+      add_version("update", digits(found("new[ _]off:? [0-9]+")), end_version(page, item))
+    }
+    # The items are unknown before version 16 and with a full-page image, unless the page is new.
+    type == "MULTI_INSERT" {
+      n = split(found("offsets: .[0-9, ]+"), word, ",")
+      if (/INSERT[+]INIT/) for (i = 1; i <= count + 0; i++) add_version("insert", i, number + 1)
+      else if (n) for (i = 1; i <= n; i++) add_version("insert", digits(word[i]), number + 1)
+      else { copied[file, block]; emit("copy", 0, number + 1) }
     }'
 }
 
@@ -541,44 +573,85 @@ read_tables() { # DATABASE BYTES
   single_user "$1" "$REPORT_SECONDS" -c "rejoin.work=$saving/work" -c "rejoin.bytes=$2" -c lock_timeout=1s -c enable_seqscan=off \
     -c jit=off -c datestyle=ISO -c intervalstyle=postgres -c timezone=UTC -c extra_float_digits=3 -c bytea_output=hex <<'SQL'
 create temp table files (file text);
-create temp table xids (child xid, parent bigint);
-create temp table blocks (file text, block bigint, updated int, child xid);
+create temp table xids (child bigint, parent bigint);
+create temp table changes (number int primary key, kind text, file text, block bigint, item int, child bigint, source int);
 create temp table lines (line text);
 do $$
 declare
   work text := current_setting('rejoin.work');
   room bigint := current_setting('rejoin.bytes');
-  rel record; columns record; line text;
+  rel record; columns record; move record; line text;
 begin
-  foreach line in array '{files,xids,blocks}'::text[] loop
+  foreach line in array '{files,xids,changes}'::text[] loop
     execute format('copy %I from %L', line, work || '/' || line);
   end loop;
-  create index on xids using hash (child);
-  create index on blocks (file, block, updated);
-  analyze xids, blocks;
+  alter table changes add moved boolean default false;
+  create index on xids (child);
+  create index on changes (file, block, item);
+  create index on changes (child, number);
+  create index on changes (source);
+  -- The id is null if the file was later dropped or replaced.
+  create temp table relations as select file, id, pg_partition_root(id) as root
+    from (table files union select file from changes where kind = 'create') f,
+      pg_filenode_relation(split_part(file, '/', 1)::oid, split_part(file, '/', 3)::oid) id
+    where split_part(file, '/', 2)::oid in (0, (select oid from pg_database where datname = current_database()));
+  create unique index on relations (file);
+  analyze xids, changes, relations;
+  -- An update across partitions is logged as a delete and an insert. Triggers and TOAST may write between them.
+  for move in select number, child, root from changes join relations using (file) where kind = 'move' order by number loop
+    update changes set moved = true, source = (select source from changes where number = move.number) where source = (
+      select number from changes c where child = move.child and number > move.number and kind = 'insert'
+        and (select root = coalesce(move.root, root) from relations where file = c.file) order by number limit 1);
+  end loop;
+  -- These transactions may have written versions of older rows, which a later rewrite has made untraceable.
+  create temp table untraced as select child, bool_or(kind = 'move') as moved from changes join relations using (file) group by child
+    having bool_or(id is null and kind in ('insert', 'update', 'copy')) and bool_or(kind = 'move' or id is null and kind in ('update', 'create'));
   for rel in
-    select file, c.oid, nspname, relname, relkind, relisshared
-    from files join pg_class c on c.oid = pg_filenode_relation(split_part(file, '/', 1)::oid, split_part(file, '/', 3)::oid)
-      join pg_namespace n on n.oid = relnamespace
-    where split_part(file, '/', 2)::oid in (0, (select oid from pg_database where datname = current_database()))
+    select file, c.oid, nspname, relname, relkind, relisshared, f.*, creator is not null and relfilenode <> c.oid as rewritten,
+      case when relispartition and exists (select from untraced where moved) then 'moved' else 'unknown' end as uncertain
+    from relations r join pg_class c on c.oid = id join pg_namespace n on n.oid = relnamespace,
+      lateral (select min(child) filter (where kind = 'create') as creator,
+        min(number) filter (where kind in ('create', 'delete')) as first_removal from changes where file = r.file) f
+    where relkind not in ('i', 'S')
   loop
     select array_agg(attname order by attnum) as names,
-           array_agg(attname order by attnum) filter (where attnum = any (conkey)) as key,
+           array_agg(attname order by attnum) filter (where attnum = any (conkey) and not exists ( -- part of a key is not unique
+             select from pg_attribute g where g.attrelid = rel.oid and g.attnum = any (conkey) and g.attgenerated <> '')) as key,
            string_agg(format('case when num_nulls(t.%1$I) = 0 then concat(t.%1$I) end', attname), ',' order by attnum) as list
     into columns from pg_attribute left join pg_constraint on conrelid = attrelid and contype = 'p'
     where attrelid = rel.oid and attnum > 0 and not attisdropped and attgenerated = '';
     insert into lines values (json_build_object('type', 'table', 'file', rel.file, 'schema', rel.nspname, 'name', rel.relname,
-      'database', case when not rel.relisshared then current_database() end, 'columns', columns.names, 'key', columns.key));
+      'database', case when not rel.relisshared then current_database() end, 'columns', columns.names, 'key', columns.key,
+      'rewritten', rel.rewritten, 'triggers', array( -- the enabled INSERT triggers
+        select tgname from pg_trigger where tgrelid = rel.oid and not tgisinternal and tgenabled = 'O' and tgtype & 4 > 0)));
     continue when rel.relkind <> 'r' or rel.nspname = 'pg_catalog' or columns.list is null;
     begin
+      -- ALTER TABLE logs a rewrite as inserts. VACUUM FULL, CLUSTER and SET TABLESPACE log only pages, but keep xmin.
       for line in execute format($query$
-        select json_build_object('type', 'row', 'file', $1, 'xid', x.parent, 'values', array[%s], 'updated', exists (
-          select from blocks u where u.file = $1 and u.block = b.block and u.updated = (t.ctid::text::point)[1]::int and u.child = t.xmin))
-        from (select distinct block from blocks where file = $1 order by 1) b,
-          lateral (select ctid, xmin, * from only %s r where ctid = any (array(
-            select format('(%%s,%%s)', b.block, g.item)::tid from generate_series(1, current_setting('block_size')::int / 28) g (item))) offset 0) t
-          join xids x on x.child = t.xmin
-        $query$, columns.list, rel.oid::regclass) using rel.file
+        select json_build_object('type', 'row', 'file', $1, 'xid', v.parent, 'origin', v.origin, 'updated', v.origin in ('updated', 'moved'),
+          'values', (select array[%1$s] from only %2$s t where t.ctid = v.tid))
+        from (
+          select s.tid, x.parent, case
+              when c.moved and c.source <= 0 then 'moved'
+              when c.source = 0 then 'updated'
+              when c.source < 0 or $2 and (select child from changes where number = c.source) = $3 then $5
+              when coalesce(c.kind, 'copy') = 'copy' and ($6 or $2 and x.child in (select child from untraced)) then $5
+              when c.kind is null or c.source > $4 then 'reinserted'
+              else 'inserted' end as origin
+          from (
+            select ctid, xmin from only %2$s where $2
+            union all
+            select r.* from (select distinct block from changes where file = $1 and kind in ('insert', 'update', 'copy') and not $2) b,
+              lateral (select ctid, xmin from only %2$s where ctid = any (array(
+                select format('(%%s,%%s)', b.block, g.item)::tid from generate_series(1, current_setting('block_size')::int / 28) g (item))) offset 0) r
+          ) s (tid, writer) join xids x on x.child = s.writer::text::bigint
+            left join lateral (
+              select * from changes where file = $1 and block = (s.tid::text::point)[0]::bigint and item in (0, (s.tid::text::point)[1]::int)
+                and child = x.child and kind in ('insert', 'update', 'copy') order by item desc, number desc limit 1) c on true
+          where c.kind is not null or $2 and not $6
+          order by c.source nulls first, s.tid) v
+        $query$, columns.list, rel.oid::regclass) using rel.file, rel.rewritten, rel.creator, rel.first_removal, rel.uncertain,
+          (select kind = 'limit' from changes order by number desc limit 1)
       loop
         room := room - octet_length(line);
         exit when room < 0;
@@ -629,7 +702,7 @@ report_rows() {
 write_report() {
   local segment id end
   id=$(own_timeline)
-  printf '{"type":"begin","timeline":%d,"scanned_from":"%s","diverged_at":"%s","directory":"%s","bytes":%d,"days":%d}\n' "$id" \
+  printf '{"type":"begin","version":2,"timeline":%d,"scanned_from":"%s","diverged_at":"%s","directory":"%s","bytes":%d,"days":%d}\n' "$id" \
     "$(format_lsn $((first * segment_size)))" "$(format_lsn "$diverged")" "$(printf %s "$saved" | sed 's/[\\"]/\\&/g')" \
     $(($(kilobytes --exclude=work "$saving") << 10)) "$SAVE_DAYS"
   for ((segment = first; segment <= last; segment++)); do # pg_waldump reads one timeline only

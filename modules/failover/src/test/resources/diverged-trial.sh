@@ -4,6 +4,8 @@
 # Run it as a non-root user. PG_BIN selects the PostgreSQL version. Scenarios:
 #   interrupted  all kinds of changes are lost; saving fails once, then pg_rewind is killed
 #   snapshot     a is restarted from an older snapshot and writes
+#   rows         the changes in lost-rows.sql are lost; writes what b should hold after a restore to "expected"
+#   restore      after rows: applies restore.sql to b, and writes its rows to "restored"
 #   large        MEGABYTES (1024) of WAL are lost; prints the time, with 256 MB of address space per process
 set -euo pipefail
 scenario=$1 a=$2 b=$3
@@ -32,6 +34,19 @@ clean_up() {
 }
 trap clean_up EXIT
 trap 'echo "failed in line $LINENO"' ERR
+
+all_rows() {
+  sql "$1" "select format('select %L, t::text from only %1\$I t order by 2', tablename) from pg_tables
+    where schemaname = 'public' and tablename <> 'orders' order by 1 \gexec
+    select tgname, tgenabled from pg_trigger where not tgisinternal order by 1"
+}
+if [ "$scenario" = restore ]; then
+  echo "port = $b" >>b/postgresql.conf
+  start b
+  sql "$b" '\i restore.sql' >output 2>&1
+  all_rows "$b" | sort >restored
+  exit
+fi
 
 segment_megabytes=1
 [ "$scenario" != large ] || segment_megabytes=16
@@ -119,6 +134,18 @@ snapshot() {
   mkdir archive
   rejoin
   ! grep -rq 'wrong history' archive || false
+}
+
+rows() {
+  mkdir tablespace
+  sql "$a" '\i lost-rows.sql' -v replicated=on
+  promote
+  sql "$a" "create tablespace elsewhere location '$here/tablespace'"
+  sql "$a" '\i lost-rows.sql' -v replicated=off
+  # A restore leaves the replicated version of a row in place.
+  all_rows "$a" | sed -E 's/replacement|REPLICATED/replicated/; s/^(.*)_high\|\(101,/\1_low|(1,/' | sort >expected
+  stop a immediate
+  rejoin
 }
 
 large() {

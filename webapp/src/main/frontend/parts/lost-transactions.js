@@ -15,37 +15,40 @@ export function lostTransactions(incident, events) {
   const version = `${announced.length} ${incident.rpo_bytes}`;
   if (loadedFor === version) return;
   loadedFor = version;
-  const present = (visible, content) => {
+  const present = (visible, content, reports = []) => {
     if (loadedFor !== version) return;
     place("lost").hidden = !visible;
+    place("lost-title").textContent = title(reports);
     show(place("lost-reports"), content);
   };
   ask(`/incidents/${incident.id}/lost-transactions`).then(
     ({ items }) => items.length
-      ? present(true, items.map((each) => report(incident, each)))
+      ? present(true, items.map((each) => report(incident, each)), items)
       : present(incident.rpo_bytes > 0, h("p", { class: "quiet" }, "No report is available. It is created when the rejoin command runs rejoin.sh on the former primary.")),
     (error) => present(true, h("p", null, `Cannot load the report. ${error.message}`)),
   );
 }
 
-function report(incident, { node, timeline, diverged_at: lsn, saved, transaction_count: count, tables, transactions, limitations }) {
+export const title = (reports) => `${reports.length && reports.every((each) => each.loss_excluded) ? "Unacknowledged" : "Lost"} transactions`;
+
+function report(incident, { node, timeline, diverged_at: lsn, saved, summary, rows_complete: complete, tables, transactions, limitations }) {
   const api = path(`/api/v1/incidents/${incident.id}`);
   const download = ({ id, table: name }, format) =>
     h("a", { href: `${api}/lost-rows/${encodeURIComponent(id)}?format=${format.toLowerCase()}`, "aria-label": `${format} of ${name}` }, format);
   const rows = (each) => {
     if (!each.rows) return "none";
-    return [plural(each.rows, "row"), mayChange(incident.cluster) ? [": ", download(each, "CSV"), " · ", download(each, "SQL")] : " (admins only)"];
+    return [plural(each.rows, "row"), complete ? null : ", possibly incomplete", mayChange(incident.cluster) ? [": ", download(each, "CSV"), " · ", download(each, "SQL")] : " (admins only)"];
   };
   return h("div", { "data-key": node },
-    h("p", null, h("b", null, plural(count, "lost transaction")), ` found on ${node} after ${lsn} on timeline ${timeline}. `,
+    h("p", null, h("b", null, summary), ` on ${node} after ${lsn} on timeline ${timeline}. `,
       h("a", { href: `${api}/lost-transactions`, download: `lost-transactions-${incident.id}.json` }, "Download as JSON")),
     h("p", null, "The WAL, control data and server log were saved on its host in ", h("code", null, saved.directory),
       ` (${bytes(saved.bytes)}, kept for at least ${plural(saved.retention_days, "day")}).`),
     table(`Changed tables on ${node}`, ["Table", "Download"], tables.map((each) => row([each.table, rows(each)], [each]))),
-    table(`Lost transactions on ${node}`, ["Committed", "Transaction ID", "Tables"], transactions.slice(0, SHOWN).map(({ committed_at: at, xid, changes }) =>
+    table(`Transactions on ${node}`, ["Committed", "Transaction ID", "Tables"], transactions.slice(0, SHOWN).map(({ committed_at: at, xid, changes }) =>
       row([stamp(at, true), String(xid), changes.map((change) => change.table).join(", ") || "none found"], changes))),
     transactions.length > SHOWN ? h("p", null, `The first ${SHOWN} transactions are shown. The JSON download lists more.`) : null,
-    h("ul", { class: "quiet" }, limitations.map((text) => h("li", null, text))));
+    h("ul", complete ? { class: "quiet" } : null, limitations.map((text) => h("li", null, text))));
 }
 
 const row = (cells, changes) => h("tr", null,

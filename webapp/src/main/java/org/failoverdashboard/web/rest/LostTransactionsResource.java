@@ -26,6 +26,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.LostRows;
+import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionService;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -95,11 +96,11 @@ public class LostTransactionsResource {
           if (csv) {
             LostRowsFile.csv(rows, writer);
           } else {
-            LostRowsFile.sql(rows, writer);
+            writer.write(LostRowsSql.script(rows));
           }
           writer.flush();
         };
-    String name = "lost-" + rows.table().replaceAll("\\W", "_") + "." + format;
+    String name = LostRowsFile.name(rows, format);
     return Response.ok(file, (csv ? "text/csv" : "application/sql") + "; charset=utf-8")
         .header("Content-Disposition", "attachment; filename=\"" + name + "\"")
         .build();

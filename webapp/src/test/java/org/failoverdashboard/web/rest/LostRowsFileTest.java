@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.failover.api.LostRows;
+import org.failoverdashboard.failover.api.LostRowsSql;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +26,13 @@ final class LostRowsFileTest {
   }
 
   @Test
-  void sqlKeepsEachRowOnOneLineAndCommentsOutUpdates() throws IOException {
-    LostRowsFile.sql(table("a\"\nb", row(false, null), row(true, "it's\n\\")), file);
+  void sqlKeepsEachRowOnOneLineAndCommentsOutUpdates() {
+    file.append(LostRowsSql.script(table("a\"\nb", row(false, null), row(true, "it's\n\\"))));
 
     String insert =
         "INSERT INTO \"public\".U&\"a\"\"\\000ab\" (\"id\",\"note\") OVERRIDING SYSTEM VALUE VALUES ";
     assertThat(file.toString().lines())
-        .endsWith(
+        .containsSubsequence(
             "BEGIN;",
             insert + "('-1',NULL); -- xid 7",
             "-- "
@@ -40,15 +41,30 @@ final class LostRowsFileTest {
             "COMMIT;");
   }
 
+  @Test
+  void nameOfAnIncompleteFileSaysSo() {
+    assertThat(LostRowsFile.name(table("a b"), "csv")).isEqualTo("lost-a_b-incomplete.csv");
+  }
+
   private static LostRows table(String name, LostRows.Row... rows) {
     return new LostRows(
-        "shop", "public", name, List.of("id", "note"), List.of("id"), List.of(rows));
+        "shop",
+        "public",
+        name,
+        List.of("id", "note"),
+        List.of("id"),
+        List.of(),
+        List.of(rows),
+        false,
+        false,
+        List.of());
   }
 
   private static LostRows.Row row(boolean updated, @Nullable String note) {
     List<@Nullable String> values = new ArrayList<>();
     values.add("-1");
     values.add(note);
-    return new LostRows.Row(7, updated, values);
+    return new LostRows.Row(
+        7, updated ? LostRows.Origin.UPDATED : LostRows.Origin.INSERTED, values);
   }
 }

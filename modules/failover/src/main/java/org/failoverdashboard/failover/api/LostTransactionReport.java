@@ -10,6 +10,11 @@ import java.util.List;
  * @param transactionCount the total, which can exceed the length of {@code transactions}
  * @param tables the totals of all transactions
  * @param limitations what the report cannot show
+ * @param complete false if {@code transactionCount} is only a lower bound
+ * @param rowsComplete false if the downloads may lack rows
+ * @param lossExcluded whether the failover kept all acknowledged synchronous commits, so that these
+ *     transactions count as unacknowledged instead of lost
+ * @param summary the headline, such as "At least 66 lost transactions (incomplete report)"
  */
 public record LostTransactionReport(
     String node,
@@ -19,7 +24,11 @@ public record LostTransactionReport(
     long transactionCount,
     List<LostTable> tables,
     List<LostTransaction> transactions,
-    List<String> limitations) {
+    List<String> limitations,
+    boolean complete,
+    boolean rowsComplete,
+    boolean lossExcluded,
+    String summary) {
 
   /** The WAL, control data and server log that were saved on the node's host. */
   public record SavedFiles(String directory, long bytes, int retentionDays) {}

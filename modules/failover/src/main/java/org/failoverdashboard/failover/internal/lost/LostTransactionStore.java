@@ -48,6 +48,12 @@ public final class LostTransactionStore implements LostTransactionService {
       where incident_id = ? and sealed_rows is not null
       """;
 
+  private static final String LOSS_EXCLUDED =
+      """
+      select coalesce(bool_and(nothing_lost), false) from failover
+      where incident_id = ? and state <> 'ABANDONED'
+      """;
+
   private static final String EXPIRE =
       """
       update lost_transaction_report set sealed_rows = null
@@ -87,7 +93,8 @@ public final class LostTransactionStore implements LostTransactionService {
     }
     String node = rejoin.node().name();
     ScriptReport.Parts parts = ScriptReport.split(lines);
-    LostTransactionReport report = new ScriptReport(node, parts.summary()).report(true);
+    LostTransactionReport report =
+        new ScriptReport(node, parts.summary(), isLossExcluded(incident)).report(true);
     long count = report.transactionCount();
     UUID cluster = rejoin.cluster().id().value();
     if (Sql.update(
@@ -108,8 +115,8 @@ public final class LostTransactionStore implements LostTransactionService {
         "node.diverged_wal_saved",
         instance,
         incident,
-        "saved the diverged WAL of %s in %s on its host; lost transactions found: %d"
-            .formatted(node, directory, count),
+        "%s on %s; its diverged WAL is saved in %s on its host"
+            .formatted(report.summary(), node, directory),
         Map.of(
             "node",
             node,
@@ -118,7 +125,11 @@ public final class LostTransactionStore implements LostTransactionService {
             "bytes",
             report.saved().bytes(),
             "transactions",
-            count));
+            count,
+            "complete",
+            report.complete(),
+            "loss_excluded",
+            report.lossExcluded()));
   }
 
   private byte @Nullable [] encrypt(UUID incident, String rows) {
@@ -136,7 +147,9 @@ public final class LostTransactionStore implements LostTransactionService {
   @Override
   public List<LostTransactionReport> reports(UUID incident) {
     try {
-      return Sql.list(database, REPORTS, row -> summary(row).report(row.getBoolean(3)), incident);
+      boolean lossless = isLossExcluded(incident);
+      return Sql.list(
+          database, REPORTS, row -> summary(row, lossless).report(row.getBoolean(3)), incident);
     } catch (SQLException failure) {
       throw ControlSql.unavailable(failure);
     }
@@ -145,13 +158,14 @@ public final class LostTransactionStore implements LostTransactionService {
   @Override
   public Optional<LostRows> download(UUID incident, String table, Actor actor) {
     try {
+      boolean lossless = isLossExcluded(incident);
       Optional<Download> found =
           Sql.list(
                   database,
                   ROWS,
                   row -> {
                     String cluster = row.getString(4);
-                    return summary(row)
+                    return summary(row, lossless)
                         .rows(table, cipher.decrypt(incident, row.getBytes(3)))
                         .map(rows -> new Download(cluster, rows));
                   },
@@ -177,7 +191,8 @@ public final class LostTransactionStore implements LostTransactionService {
             download.cluster(),
             "cluster.lost_rows_downloaded",
             actor,
-            "downloaded the lost rows of " + table,
+            "downloaded the %s rows of %s"
+                .formatted(rows.lossExcluded() ? "unacknowledged" : "lost", table),
             Map.of("incident", incident.toString(), "table", table, "rows", rows.rows().size()));
     ControlSql.transaction(
         database,
@@ -188,7 +203,14 @@ public final class LostTransactionStore implements LostTransactionService {
     emitter.publish(event);
   }
 
-  private static ScriptReport summary(ResultSet row) throws SQLException {
-    return new ScriptReport(row.getString(1), row.getString(2));
+  /**
+   * Stricter than the incident's flag: it is false if any role is known to commit asynchronously.
+   */
+  private boolean isLossExcluded(UUID incident) throws SQLException {
+    return Sql.one(database, LOSS_EXCLUDED, row -> row.getBoolean(1), incident);
+  }
+
+  private static ScriptReport summary(ResultSet row, boolean lossless) throws SQLException {
+    return new ScriptReport(row.getString(1), row.getString(2), lossless);
   }
 }

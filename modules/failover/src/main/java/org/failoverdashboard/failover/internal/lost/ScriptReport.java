@@ -7,13 +7,16 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.failoverdashboard.failover.api.LostRows;
+import org.failoverdashboard.failover.api.LostRows.Origin;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionReport.LostChange;
 import org.failoverdashboard.failover.api.LostTransactionReport.LostTable;
@@ -31,20 +34,28 @@ public final class ScriptReport {
   private static final Map<String, String> GAPS =
       Map.of(
           "wal",
-              "Part of the diverged WAL was missing or could not be read with pg_waldump. More transactions may have been lost.",
+              "Part of the diverged WAL was missing or could not be read with pg_waldump. There may be more transactions.",
           "row_limit",
               "The downloads are incomplete, because the rows exceed REPORT_ROWS or 8 MB. The saved WAL contains all changes.",
           "unreadable",
               "Some table names or rows could not be read. See report.log in the saved directory.");
 
+  /** The gaps that leave the number of transactions exact. */
+  private static final List<String> ROW_GAPS = List.of("row_limit", "unreadable");
+
   /** The lines that viewers may read, and the lines with row values. */
   public record Parts(String summary, String rows) {}
 
   private final String node;
+  private final boolean lossExcluded;
   private final Map<String, List<JsonNode>> linesByType;
   private final Map<String, JsonNode> tables;
 
-  public ScriptReport(String node, String summary) {
+  /**
+   * @param lossExcluded whether the failover kept all acknowledged synchronous commits
+   */
+  public ScriptReport(String node, String summary, boolean lossExcluded) {
+    this.lossExcluded = lossExcluded;
     this.node = node;
     linesByType =
         summary
@@ -102,12 +113,53 @@ public final class ScriptReport {
         new SavedFiles(
             text(header, "directory"), number(header, "bytes"), header.path("days").asInt()),
         total,
-        lines("totals").stream()
-            .flatMap(this::changes)
+        totalsByFile().values().stream()
             .map(change -> table(change, counts.get(text(change, "file"))))
             .toList(),
         transactions,
-        limitations(header, total, rowsStored));
+        limitations(header, total, rowsStored),
+        isComplete(),
+        hasAllRows(),
+        lossExcluded,
+        headline(total));
+  }
+
+  /** After VACUUM FULL, the rows are in a file for which no change was counted. */
+  private Map<String, JsonNode> totalsByFile() {
+    Map<String, JsonNode> totals = new LinkedHashMap<>();
+    Stream.concat(lines("totals").stream().flatMap(this::changes), lines("row_count").stream())
+        .forEach(line -> totals.putIfAbsent(text(line, "file"), line));
+    return totals;
+  }
+
+  private boolean isComplete() {
+    return !lines("totals").isEmpty()
+        && lines("gap").stream().allMatch(gap -> ROW_GAPS.contains(text(gap, "reason")));
+  }
+
+  /** An older script finds no rows in a file that was replaced, and reports no gap. */
+  private boolean hasAllRows() {
+    return isComplete()
+        && lines("gap").isEmpty()
+        && (tracesRows() || tables.keySet().containsAll(totalsByFile().keySet()));
+  }
+
+  private boolean tracesRows() {
+    return number(lines("begin").getFirst(), "version") >= 2;
+  }
+
+  private String headline(long total) {
+    String noun =
+        (lossExcluded ? " unacknowledged" : " lost")
+            + (total == 1 ? " transaction" : " transactions");
+    if (!isComplete()) {
+      return (total == 0 ? "An unknown number of" : "At least " + total)
+          + noun
+          + " (incomplete report)";
+    }
+    return (total == 0 ? "No" : Long.toString(total))
+        + noun
+        + (hasAllRows() ? "" : " (incomplete downloads)");
   }
 
   /** Returns the rows of the table with that id, or empty if there are none. */
@@ -122,27 +174,77 @@ public final class ScriptReport {
                 text(table, "name"),
                 elements(table, "columns").map(JsonNode::asText).toList(),
                 elements(table, "key").map(JsonNode::asText).toList(),
+                elements(table, "triggers").map(JsonNode::asText).toList(),
                 rowLines
                     .lines()
                     .map(ScriptReport::parse)
                     .filter(row -> id(row).equals(id))
-                    .map(ScriptReport::row)
-                    .toList()))
+                    .map(rowReader(table))
+                    .toList(),
+                hasAllRows(),
+                lossExcluded,
+                warnings()))
         .filter(found -> !found.rows().isEmpty());
   }
 
-  private static LostRows.Row row(JsonNode line) {
-    List<@Nullable String> values = new ArrayList<>();
-    line.path("values").forEach(value -> values.add(value.textValue()));
-    return new LostRows.Row(number(line, "xid"), line.path("updated").asBoolean(), values);
+  /**
+   * Older scripts report only a row's last change. The totals show whether an update may follow an
+   * insert, and whether an insert may belong to a rewrite or follow a delete.
+   */
+  private Function<JsonNode, LostRows.Row> rowReader(JsonNode table) {
+    if (tracesRows()) {
+      return line -> row(line, origin(text(line, "origin")));
+    }
+    JsonNode totals = totalsByFile().getOrDefault(text(table, "file"), table);
+    String catalog = text(table, "database") + ".pg_catalog.pg_class";
+    boolean replaced =
+        number(totals, "deletes") > 0
+            || tables.keySet().stream().map(this::name).anyMatch(catalog::equals);
+    Origin inserted = replaced ? Origin.REINSERTED : Origin.INSERTED;
+    Origin updated = number(totals, "inserts") > 0 ? Origin.UNKNOWN : Origin.UPDATED;
+    return line -> row(line, line.path("updated").asBoolean() ? updated : inserted);
   }
 
-  private List<String> limitations(JsonNode header, long total, boolean rowsStored) {
+  private static Origin origin(String name) {
+    return Stream.of(Origin.values())
+        .filter(origin -> origin.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElse(Origin.UNKNOWN);
+  }
+
+  private static LostRows.Row row(JsonNode line, Origin origin) {
+    List<@Nullable String> values = new ArrayList<>();
+    line.path("values").forEach(value -> values.add(value.textValue()));
+    return new LostRows.Row(number(line, "xid"), origin, values);
+  }
+
+  private List<String> warnings() {
     List<String> all = new ArrayList<>();
     lines("gap").stream()
         .map(gap -> GAPS.getOrDefault(text(gap, "reason"), "The report is incomplete."))
         .distinct()
         .forEach(all::add);
+    if (lossExcluded && !lines("transaction").isEmpty()) {
+      all.add(
+          "The failover kept every acknowledged synchronous commit. Clients saw these transactions succeed only if they disabled synchronous commit or canceled its wait.");
+    }
+    if (!tracesRows() && !lines("row_count").isEmpty()) {
+      all.add(
+          "An older rejoin.sh wrote this report. A row that moved between partitions or that ALTER TABLE changed appears as an insert, and restoring it can duplicate it.");
+    }
+    return all;
+  }
+
+  private List<String> limitations(JsonNode header, long total, boolean rowsStored) {
+    List<String> all = new ArrayList<>(warnings());
+    for (String file : totalsByFile().keySet()) {
+      JsonNode table = tables.get(file);
+      if (table != null && table.path("rewritten").asBoolean()) {
+        all.add(
+            name(file)
+                + " was rewritten or truncated. Its inserts may include copies of replicated rows, and its earlier changes appear under a file number.");
+      }
+    }
     int listed = lines("transaction").size();
     if (total > listed) {
       all.add(
@@ -155,7 +257,9 @@ public final class ScriptReport {
           "The rows have expired, or could not be encrypted for storage. They were also written to report.jsonl in the saved directory.");
     }
     if (total > 0) {
-      all.add("The WAL does not show whether a client received the acknowledgement of a commit.");
+      if (!lossExcluded) {
+        all.add("The WAL does not show whether a client received the acknowledgement of a commit.");
+      }
       all.add(
           "Downloads contain the last version of each inserted or updated row. Deleted rows are only counted. DDL and TRUNCATE appear as changes to pg_catalog.");
       all.add(

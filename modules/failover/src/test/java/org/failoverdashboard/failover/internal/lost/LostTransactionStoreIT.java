@@ -17,6 +17,7 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.NodeFixtures;
@@ -46,7 +47,7 @@ class LostTransactionStoreIT {
       DataSource database = control.dataSource();
       Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
       List<DomainEvent> audited = new ArrayList<>();
-      LostTransactionStore store = store(database, audited);
+      LostTransactionStore store = store(database, audited, new ArrayList<>());
 
       store.save(rejoin(), REPORT);
       store.save(rejoin(), REPORT.lines().findFirst().orElseThrow()); // a retry that found less
@@ -75,14 +76,46 @@ class LostTransactionStoreIT {
     }
   }
 
-  private static LostTransactionStore store(DataSource database, List<DomainEvent> audited) {
+  @Test
+  void reportEventAndFileStateGapsAndUnacknowledgedCommits(@TempDir Path directory)
+      throws SQLException {
+    try (ControlPostgres control = new ControlPostgres(directory)) {
+      DataSource database = control.dataSource();
+      Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
+      Sql.update(
+          database,
+          """
+          insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,
+                                old_position, old_timeline, synchronous_standby_names, nothing_lost)
+          select id, id, id, 2, 'COMPLETED', '', '', id, '0/8', 1, '*', true from cluster
+          """);
+      List<DomainEvent> emitted = new ArrayList<>();
+      LostTransactionStore store = store(database, new ArrayList<>(), emitted);
+
+      store.save(rejoin(), REPORT + "{\"type\":\"gap\",\"reason\":\"wal\"}");
+
+      assertThat(emitted.getFirst().reason())
+          .startsWith("At least 2 unacknowledged transactions")
+          .doesNotContain("lost");
+      assertThat(LostRowsSql.script(store.download(ID, TABLE, ADMIN).orElseThrow()))
+          .startsWith("-- Unacknowledged transactions wrote at least 1 row ");
+
+      Sql.update(database, "update failover set nothing_lost = false");
+
+      assertThat(store.reports(ID).getFirst().summary())
+          .isEqualTo("At least 2 lost transactions (incomplete report)");
+    }
+  }
+
+  private static LostTransactionStore store(
+      DataSource database, List<DomainEvent> audited, List<DomainEvent> emitted) {
     String key =
         Base64.getEncoder().encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(UTF_8));
     return new LostTransactionStore(
         database,
         SecretTools.cipher(key, null),
         (_, events) -> audited.addAll(events),
-        new EventEmitter(_ -> {}, UUID::randomUUID, new SystemTime()),
+        new EventEmitter(emitted::add, UUID::randomUUID, new SystemTime()),
         Actor.observer("one"));
   }
 

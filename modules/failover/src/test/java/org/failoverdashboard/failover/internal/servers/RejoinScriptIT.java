@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionReport.LostChange;
 import org.failoverdashboard.failover.internal.lost.ScriptReport;
@@ -65,7 +66,7 @@ class RejoinScriptIT {
   void killedRewindEndsInABaseBackupAndReportsWhatWasLost() throws Exception {
     ScriptReport.Parts parts = diverge("interrupted");
 
-    ScriptReport script = new ScriptReport("a", parts.summary());
+    ScriptReport script = new ScriptReport("a", parts.summary(), false);
     LostTransactionReport report = script.report(true);
     assertThat(report.transactionCount()).isEqualTo(5);
     assertThat(report.transactions().stream().flatMap(each -> each.changes().stream()))
@@ -77,10 +78,38 @@ class RejoinScriptIT {
             new LostChange("-a b.public.T x", 1, 0, 0));
     assertThat(report.tables().stream().mapToLong(table -> table.rows()).sum()).isEqualTo(7);
     assertThat(script.rows(report.tables().getFirst().id(), parts.rows()).orElseThrow().rows())
-        .map(row -> row.updated() + " " + row.values())
+        .map(row -> row.origin() + " " + row.values())
         .containsExactlyInAnyOrder(
-            "false [10, begun before the fork]", "true [1, null]", "false [13, it's \"é\"\n\\]");
+            "INSERTED [10, begun before the fork]",
+            "UPDATED [1, null]",
+            "REINSERTED [13, it's \"é\"\n\\]");
     assertThat(parts.summary()).doesNotContain("\"gap\"", "begun before");
+  }
+
+  @Test
+  void sqlDownloadsRestoreEachLostRowOnce() throws Exception {
+    ScriptReport.Parts parts = diverge("rows");
+    ScriptReport script = new ScriptReport("a", parts.summary(), false);
+    assertThat(script.report(true).rowsComplete()).isTrue();
+    Files.write(
+        directory.resolve("restore.sql"),
+        script.report(true).tables().stream()
+            .flatMap(table -> script.rows(table.id(), parts.rows()).stream())
+            .map(LostRowsSql::script)
+            .toList());
+
+    run(asPostgres("bash", directory + "/diverged.sh", "restore", port(), port()));
+
+    assertThat(directory.resolve("restored"))
+        .hasSameTextualContentAs(directory.resolve("expected"));
+    assertThat(directory.resolve("output"))
+        .content()
+        .contains(
+            "Updated rows are commented out in this file: 1",
+            "moved between partitions are commented out in this file: 1",
+            "rows were not restored",
+            "1|replacement",
+            "1|REPLICATED");
   }
 
   @Test
@@ -88,7 +117,8 @@ class RejoinScriptIT {
     ScriptReport.Parts parts = diverge("snapshot");
 
     assertThat(directory.resolve("output")).content().contains("pg_rewind cannot detect");
-    assertThat(new ScriptReport("a", parts.summary()).report(true).transactions()).hasSize(2);
+    assertThat(new ScriptReport("a", parts.summary(), false).report(true).transactions())
+        .hasSize(2);
   }
 
   @ParameterizedTest
@@ -112,6 +142,7 @@ class RejoinScriptIT {
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
     Files.copy(Path.of("src/test/resources/recovery-trial.sh"), directory.resolve("recovery.sh"));
+    Files.copy(Path.of("src/test/resources/lost-rows.sql"), directory.resolve("lost-rows.sql"));
     if (isRoot()) {
       run(List.of("chown", "-R", "postgres", directory.toString()));
     }

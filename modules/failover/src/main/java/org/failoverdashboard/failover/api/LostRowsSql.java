@@ -1,0 +1,217 @@
+package org.failoverdashboard.failover.api;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.failoverdashboard.failover.api.LostRows.Origin;
+import org.failoverdashboard.failover.api.LostRows.Row;
+
+/**
+ * Builds the SQL script that restores lost rows. It never changes an existing row, and warns about
+ * every row that it leaves out. Names and values contain no line break, so none can end a comment.
+ */
+public final class LostRowsSql {
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+
+  private final LostRows table;
+  private final String name;
+  private final String columns;
+  private final String insert;
+  private final StringJoiner lines = new StringJoiner("\n", "", "\n");
+
+  private LostRowsSql(LostRows table) {
+    this.table = table;
+    name = identifier(table.schema()) + "." + identifier(table.table());
+    columns = join(table.columns(), LostRowsSql::identifier);
+    insert = "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE ".formatted(name, columns);
+  }
+
+  public static String script(LostRows table) {
+    return new LostRowsSql(table).build();
+  }
+
+  private String build() {
+    List<Row> uncertain = rows(Origin.REINSERTED, Origin.UNKNOWN);
+    addHeader();
+    lines.add("SET client_encoding = 'UTF8';").add("BEGIN;");
+    if (!table.triggers().isEmpty()) {
+      lines.add(
+          "-- These triggers already ran. The rows that they wrote are in the other tables' files.");
+      addTriggers("DISABLE");
+    }
+    // The comparison comes first, so that it does not match rows that this script inserts.
+    if (!uncertain.isEmpty()) {
+      addComparison(uncertain);
+    }
+    rows(Origin.INSERTED).forEach(row -> addRow(insert + "VALUES (" + values(row) + ")", row));
+    if (!uncertain.isEmpty()) {
+      addMissingRows();
+    }
+    addUpdates(
+        rows(Origin.UPDATED),
+        "Updated rows",
+        "They could overwrite newer data. If the key changed or there is none, delete the old version first.");
+    addUpdates(
+        rows(Origin.MOVED),
+        "Rows that may have moved between partitions",
+        "Delete the old version from its partition first.");
+    if (!table.triggers().isEmpty()) {
+      lines.add("SET CONSTRAINTS ALL IMMEDIATE;"); // ALTER TABLE fails while checks are pending.
+      addTriggers("ENABLE");
+    }
+    return lines.add("COMMIT;").toString();
+  }
+
+  private void addHeader() {
+    int count = table.rows().size();
+    lines.add(
+        "-- %s transactions wrote %s%d %s to %s in the database %s.%s"
+            .formatted(
+                table.lossExcluded() ? "Unacknowledged" : "Lost",
+                table.complete() ? "" : "at least ",
+                count,
+                count == 1 ? "row" : "rows",
+                name,
+                identifier(table.database()),
+                table.complete() ? "" : " This file may be incomplete."));
+    table.warnings().forEach(warning -> lines.add("-- " + warning));
+    lines
+        .add("-- Review the rows first: clients may have repeated them, or reused their keys.")
+        .add("-- Apply this file once. It does not repeat deletes or DDL, or advance sequences.");
+  }
+
+  private void addTriggers(String action) {
+    lines.add(
+        "ALTER TABLE %s %s;"
+            .formatted(
+                name,
+                join(table.triggers(), trigger -> action + " TRIGGER " + identifier(trigger))));
+  }
+
+  /** Compares rows as text, because some types, such as json, have no equality operator. */
+  private void addComparison(List<Row> rows) {
+    lines
+        .add("-- The table may already have these rows, so only missing ones are inserted.")
+        .add("-- A row also counts as missing if it was deleted since, or if its key changed.")
+        .add(
+            "CREATE TEMP TABLE lost_rows ON COMMIT DROP AS SELECT true AS lost_row_is_new,%s FROM %s WITH NO DATA;"
+                .formatted(columns, name));
+    for (Row row : rows) {
+      addRow(
+          "INSERT INTO pg_temp.lost_rows VALUES (%s,%s)"
+              .formatted(row.origin() == Origin.REINSERTED, values(row)),
+          row);
+    }
+    String lost = rowOf("l", table.columns()) + "::text";
+    String current = rowOf("t", table.columns()) + "::text";
+    if (table.key().isEmpty()) {
+      lines.add(
+          """
+          -- Without a key, any row of the table that is not listed here could be another version of one that is.
+          UPDATE pg_temp.lost_rows SET lost_row_is_new = true
+            WHERE NOT EXISTS (SELECT %3$s FROM ONLY %1$s t EXCEPT ALL SELECT %2$s FROM pg_temp.lost_rows l);
+          DELETE FROM pg_temp.lost_rows WHERE ctid IN (SELECT id
+            FROM (SELECT ctid, %2$s, row_number() OVER (PARTITION BY %2$s ORDER BY lost_row_is_new) FROM pg_temp.lost_rows l) l (id, content, n)
+            JOIN (SELECT %3$s, count(*) FROM ONLY %1$s t GROUP BY 1) t (content, copies) USING (content) WHERE n <= copies);\
+          """
+              .formatted(name, lost, current));
+    } else {
+      String sameKey =
+          "SELECT FROM ONLY %s t WHERE %s = %s"
+              .formatted(name, rowOf("t", table.key()), rowOf("l", table.key()));
+      lines
+          .add(
+              "DELETE FROM pg_temp.lost_rows l WHERE EXISTS (%s AND %s = %s);"
+                  .formatted(sameKey, current, lost))
+          .add(
+              "UPDATE pg_temp.lost_rows l SET lost_row_is_new = NOT EXISTS (%s);"
+                  .formatted(sameKey));
+    }
+  }
+
+  private void addMissingRows() {
+    lines.add(
+        """
+        %1$sSELECT %2$s FROM pg_temp.lost_rows WHERE lost_row_is_new;
+        DELETE FROM pg_temp.lost_rows WHERE lost_row_is_new;
+        DO $$ BEGIN IF EXISTS (TABLE pg_temp.lost_rows) THEN
+          RAISE WARNING 'The following rows were not restored, because the table may have other versions of them.';
+        END IF; END $$;
+        SELECT %2$s FROM pg_temp.lost_rows;
+        -- To restore those rows too:
+        -- %1$sSELECT %2$s FROM pg_temp.lost_rows%3$s;\
+        """
+            .formatted(insert, columns, onConflict(table)));
+  }
+
+  private void addUpdates(List<Row> rows, String description, String advice) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    lines
+        .add(
+            "DO $$ BEGIN RAISE WARNING '%s are commented out in this file: %d'; END $$;"
+                .formatted(description, rows.size()))
+        .add("-- " + advice);
+    String onConflict = onConflict(table);
+    rows.forEach(row -> addRow("-- " + insert + "VALUES (" + values(row) + ")" + onConflict, row));
+  }
+
+  private void addRow(String statement, Row row) {
+    lines.add(statement + "; -- xid " + row.xid());
+  }
+
+  private List<Row> rows(Origin... origins) {
+    List<Origin> wanted = List.of(origins);
+    return table.rows().stream().filter(row -> wanted.contains(row.origin())).toList();
+  }
+
+  private static String rowOf(String alias, List<String> columns) {
+    return "ROW(" + join(columns, column -> alias + "." + identifier(column)) + ")";
+  }
+
+  private static String values(Row row) {
+    StringJoiner values = new StringJoiner(",");
+    for (String value : row.values()) {
+      values.add(value == null ? "NULL" : literal(value));
+    }
+    return values.toString();
+  }
+
+  private static String onConflict(LostRows table) {
+    List<String> others =
+        table.columns().stream().filter(column -> !table.key().contains(column)).toList();
+    return table.key().isEmpty() || others.isEmpty()
+        ? ""
+        : " ON CONFLICT (%s) DO UPDATE SET %s"
+            .formatted(
+                join(table.key(), LostRowsSql::identifier),
+                join(others, column -> identifier(column) + " = excluded." + identifier(column)));
+  }
+
+  private static String literal(String value) {
+    String quoted = "'" + value.replace("'", "''") + "'";
+    String escaped = escape(quoted, "\\u");
+    return escaped.equals(quoted) ? quoted : "E" + escaped;
+  }
+
+  private static String identifier(String name) {
+    String quoted = '"' + name.replace("\"", "\"\"") + '"';
+    return CONTROL.matcher(name).find() ? "U&" + escape(quoted, "\\") : quoted;
+  }
+
+  private static String escape(String text, String prefix) {
+    return CONTROL
+        .matcher(text.replace("\\", "\\\\"))
+        .replaceAll(match ->
+            Matcher.quoteReplacement(prefix + HexFormat.of().toHexDigits(match.group().charAt(0))));
+  }
+
+  private static String join(List<String> names, UnaryOperator<String> format) {
+    return names.stream().map(format).collect(Collectors.joining(","));
+  }
+}
