@@ -41,6 +41,7 @@ final class DocumentExamplesIT {
   private static final Pattern SQL = Pattern.compile("(?ms)^ *```sql\n(.*?)^ *```");
   private static final Pattern CALL = Pattern.compile("(?m)^(?=curl |\\./failover )");
   private static final Pattern ID = Pattern.compile("\"id\":\"([0-9a-f-]{36})\"");
+  private static final Pattern PRINTED_ID = Pattern.compile("[0-9a-f-]{36}");
 
   /** A moment in an example, and what it stands for. */
   private static final Pattern MOMENT =
@@ -57,6 +58,11 @@ final class DocumentExamplesIT {
           Map.entry("readiness", "orders +[a-z, ]+\\d+ +\\w"),
           Map.entry("history", "orders-"),
           Map.entry("alerts", "No open alerts|SEVERITY"),
+          Map.entry("events", "Z +cluster:orders +\\w+\\.\\w+"),
+          Map.entry("lost-transactions", "(?s)Cluster: +orders.*Data loss: +\\w"),
+          Map.entry("drill", "(?s)Waiting for the switchback.*Status: (completed|done)"),
+          Map.entry("silence", "Done: .*silence|clusters: orders"),
+          Map.entry("policy", "slot_limit_bytes +\\d+ GB|Applied"),
           Map.entry("status", "is UP"),
           Map.entry(
               "switchover",
@@ -128,11 +134,13 @@ final class DocumentExamplesIT {
     try {
       for (Path page : pages()) {
         for (MatchResult block : BLOCK.matcher(Files.readString(page)).results().toList()) {
+          String printedId = "";
           for (String example :
               CALL.splitAsStream(block.group(2)).filter(CliExampleRunner::isExample).toList()) {
             String command = example.split("\\s+", 3)[1];
             commands.add(command);
-            check(cli, command, example);
+            Matcher id = PRINTED_ID.matcher(check(cli, command, example, printedId));
+            printedId = id.find() ? id.group() : printedId;
           }
         }
       }
@@ -142,7 +150,9 @@ final class DocumentExamplesIT {
     assertThat(commands).containsAll(EXPECTED_OUTPUT.keySet());
   }
 
-  private void check(CliExampleRunner cli, String command, String example) throws IOException {
+  /** Returns the output. The word ID in the example stands for {@code id}. */
+  private String check(CliExampleRunner cli, String command, String example, String id)
+      throws IOException {
     // A node in maintenance keeps its cluster from being healthy.
     if (!command.equals("maintenance")) {
       system.program().awaitHealthy();
@@ -150,6 +160,7 @@ final class DocumentExamplesIT {
     CliExampleRunner.Result result =
         cli.run(
             here(example, "", "")
+                .replaceAll(" ID\\b", " " + id)
                 .replace("eu-west-1", standbyRegion())
                 .replace("inventory.yaml", directory.resolve("exported.yaml").toString()));
     assertThat(result.output()).as(example).containsPattern(EXPECTED_OUTPUT.get(command));
@@ -162,6 +173,7 @@ final class DocumentExamplesIT {
               case "readiness" -> List.of(0, 3);
               default -> List.of(0);
             });
+    return result.output();
   }
 
   /** Imports run without connecting to their nodes; discovery uses a lab node. */
