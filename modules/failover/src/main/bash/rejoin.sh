@@ -613,6 +613,7 @@ begin
       lateral (select min(child) filter (where kind = 'create') as creator,
         min(number) filter (where kind in ('create', 'delete')) as first_removal from changes where file = r.file) f
     where relkind not in ('i', 'S')
+    order by rewritten -- copies of replicated rows must not use up the room
   loop
     select array_agg(attname order by attnum) as names,
            array_agg(attname order by attnum) filter (where attnum = any (conkey) and not exists ( -- part of a key is not unique
@@ -646,8 +647,9 @@ begin
                 select format('(%%s,%%s)', b.block, g.item)::tid from generate_series(1, current_setting('block_size')::int / 28) g (item))) offset 0) r
           ) s (tid, writer) join xids x on x.child = s.writer::text::bigint
             left join lateral (
-              select * from changes where file = $1 and block = (s.tid::text::point)[0]::bigint and item in (0, (s.tid::text::point)[1]::int)
-                and child = x.child and kind in ('insert', 'update', 'copy') order by item desc, number desc limit 1) c on true
+              select m.* from (values (0), ((s.tid::text::point)[1]::int)) i (item), lateral (
+                select * from changes where file = $1 and block = (s.tid::text::point)[0]::bigint and item = i.item offset 0) m
+              where m.child = x.child and kind in ('insert', 'update', 'copy') order by m.item desc, number desc limit 1) c on true
           where c.kind is not null or $2 and not $6
           order by c.source nulls first, s.tid) v
         $query$, columns.list, rel.oid::regclass) using rel.file, rel.rewritten, rel.creator, rel.first_removal, rel.uncertain,

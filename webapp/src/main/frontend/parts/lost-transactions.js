@@ -44,7 +44,7 @@ function report(incident, { node, timeline, diverged_at: lsn, saved, summary, ro
       h("a", { href: `${api}/lost-transactions`, download: `lost-transactions-${incident.id}.json` }, "Download as JSON")),
     h("p", null, "The WAL, control data and server log were saved on its host in ", h("code", null, saved.directory),
       ` (${bytes(saved.bytes)}, kept for at least ${plural(saved.retention_days, "day")}).`),
-    table(`Changed tables on ${node}`, ["Table", "Download"], tables.map((each) => row([each.table, rows(each)], [each]))),
+    table(`Changed tables on ${node}`, ["Table", "Download"], [...tables].sort((a, b) => b.rows - a.rows).map((each) => row([each.table, rows(each)], [each]))),
     table(`Transactions on ${node}`, ["Committed", "Transaction ID", "Tables"], transactions.slice(0, SHOWN).map(({ committed_at: at, xid, changes }) =>
       row([stamp(at, true), String(xid), changes.map((change) => change.table).join(", ") || "none found"], changes))),
     transactions.length > SHOWN ? h("p", null, `The first ${SHOWN} transactions are shown. The JSON download lists more.`) : null,

@@ -48,9 +48,10 @@ public final class LostTransactionStore implements LostTransactionService {
       where incident_id = ? and sealed_rows is not null
       """;
 
+  /** An asynchronous former primary can acknowledge commits even after a lossless switchover. */
   private static final String LOSS_EXCLUDED =
       """
-      select coalesce(bool_and(nothing_lost), false) from failover
+      select coalesce(bool_and(nothing_lost and synchronous_standby_names <> ''), false) from failover
       where incident_id = ? and state <> 'ABANDONED'
       """;
 

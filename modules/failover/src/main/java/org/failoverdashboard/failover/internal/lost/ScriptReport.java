@@ -237,13 +237,17 @@ public final class ScriptReport {
 
   private List<String> limitations(JsonNode header, long total, boolean rowsStored) {
     List<String> all = new ArrayList<>(warnings());
-    for (String file : totalsByFile().keySet()) {
-      JsonNode table = tables.get(file);
-      if (table != null && table.path("rewritten").asBoolean()) {
-        all.add(
-            name(file)
-                + " was rewritten or truncated. Its inserts may include copies of replicated rows, and its earlier changes appear under a file number.");
-      }
+    String rewritten =
+        lines("table").stream()
+            .filter(table -> table.path("rewritten").asBoolean())
+            .filter(table -> !text(table, "schema").startsWith("pg_"))
+            .map(table -> name(text(table, "file")))
+            .collect(Collectors.joining(", "));
+    if (!rewritten.isEmpty()) {
+      all.add(
+          "Rewritten or truncated: "
+              + rewritten
+              + ". Inserts there may include copies of replicated rows, and earlier changes appear under a file number.");
     }
     int listed = lines("transaction").size();
     if (total > listed) {

@@ -104,6 +104,11 @@ class LostTransactionStoreIT {
 
       assertThat(store.reports(ID).getFirst().summary())
           .isEqualTo("At least 2 lost transactions (incomplete report)");
+
+      Sql.update(
+          database, "update failover set nothing_lost = true, synchronous_standby_names = ''");
+
+      assertThat(store.reports(ID).getFirst().lossExcluded()).isFalse();
     }
   }
 
