@@ -151,6 +151,9 @@ final class PageContentIT extends BrowserFaultTestBase {
         .containsText("no acknowledged commit is lost");
     assertThat(dashboardBrowser.find("#what-if")).containsText("Candidates (best first)");
 
+    dashboardBrowser.openTab("Clients");
+    assertThat(dashboardBrowser.find("#connect")).containsText("HAProxy");
+
     dashboardBrowser.openTab("Settings");
     assertThat(dashboardBrowser.find("#policy [data-key='max_loss_bytes']")).containsText("16 MB");
     assertThat(dashboardBrowser.find("#policy [data-key='cool_down_ms']")).containsText("0 ms");
