@@ -91,7 +91,7 @@ final class LostTransactionsCommand extends ChangeCommand {
     if (!review && (confirmation.dryRun || !reason.isEmpty())) {
       throw ClientException.usage("--reason and --dry-run need --review.");
     }
-    // A repeated command would otherwise review an earlier loss that nobody has seen.
+    // A repeated command would otherwise review an earlier loss that was not displayed.
     if (review && confirmation.yes && !subject.matches(INCIDENT_ID)) {
       throw ClientException.usage(
           "With --yes, --review needs the incident's ID instead of a cluster.");
