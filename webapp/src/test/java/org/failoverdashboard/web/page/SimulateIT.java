@@ -62,7 +62,8 @@ final class SimulateIT {
     assertThat(running()).hasCount(1);
     assertThat(running()).hasAttribute("data-real", "true");
     assertThat(running()).containsText("lag of 3 s on node " + standby.name());
-    assertThat(dashboardBrowser.find("#past [data-type='simulation.started']").first()).isVisible();
+    assertThat(dashboardBrowser.find("#past [data-type='simulation.started']").first())
+        .containsText("lag of 3");
     dashboardBrowser.screenshot("simulate-running");
     assertThat(dashboardBrowser.violations()).isEmpty();
 
