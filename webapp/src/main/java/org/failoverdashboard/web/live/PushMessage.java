@@ -8,11 +8,13 @@ import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+import org.failoverdashboard.web.live.status.LagStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +96,10 @@ sealed interface PushMessage {
       @Nullable Long lagBytes,
       @Nullable Double lagMs,
       @Nullable Double roundTripMs,
-      @Nullable Instant lastAnswerAt) {
+      @Nullable Instant lastAnswerAt,
+      @Nullable LagStages lagStages,
+      @Nullable LagStatus lagAnalysis,
+      @Nullable Long walBytesPerSecond) {
 
     static NodeNumbers of(NodeStatus node) {
       return new NodeNumbers(
@@ -107,7 +112,10 @@ sealed interface PushMessage {
           node.lagBytes(),
           node.lagMs(),
           node.roundTripMs(),
-          node.lastAnswerAt());
+          node.lastAnswerAt(),
+          node.lagStages(),
+          node.lagAnalysis(),
+          node.walBytesPerSecond());
     }
   }
 

@@ -12,8 +12,10 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LagCause;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Throttles cluster updates to browsers. State changes go out at once, text changes are
@@ -209,7 +211,12 @@ final class UpdateThrottle {
     private static boolean sameWords(NodeView one, NodeView other) {
       return one.id().equals(other.id())
           && one.detail().equals(other.detail())
-          && one.since().equals(other.since());
+          && one.since().equals(other.since())
+          && lagCause(one) == lagCause(other);
+    }
+
+    private static @Nullable LagCause lagCause(NodeView node) {
+      return node.lagAnalysis() == null ? null : node.lagAnalysis().cause();
     }
   }
 

@@ -8,6 +8,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,9 @@ public record ClusterStatus(
    * @param written the LSN it has written; null unless it streams
    * @param simulated the simulated fault, such as {@code lag}; null if none
    * @param flushed the LSN it has flushed; null unless it streams
+   * @param lagStages null if the lag is zero or unknown
+   * @param lagAnalysis null unless it is a standby with sustained lag
+   * @param walBytesPerSecond the primary's recent WAL rate; null for other nodes
    */
   public record NodeStatus(
       String id,
@@ -121,10 +125,14 @@ public record ClusterStatus(
       @Nullable Double roundTripMs,
       @Nullable Instant lastAnswerAt,
       Instant since,
-      @Nullable String simulated) {
+      @Nullable String simulated,
+      @Nullable LagStages lagStages,
+      @Nullable LagStatus lagAnalysis,
+      @Nullable Long walBytesPerSecond) {
 
     static NodeStatus of(NodeView node) {
       ServerState.Sender sender = node.sender();
+      LagStages stages = node.lagStages();
       return new NodeStatus(
           node.id().toString(),
           node.name(),
@@ -144,7 +152,10 @@ public record ClusterStatus(
           millis(node.roundTrip()),
           node.lastAnswerAt(),
           node.since(),
-          node.simulated() == null ? null : node.simulated().word());
+          node.simulated() == null ? null : node.simulated().word(),
+          stages == null || stages.total() == 0 ? null : stages,
+          node.lagAnalysis() == null ? null : LagStatus.of(node.lagAnalysis()),
+          node.walBytesPerSecond());
     }
 
     private static @Nullable String text(@Nullable Lsn lsn) {

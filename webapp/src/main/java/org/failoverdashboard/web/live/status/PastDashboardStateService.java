@@ -113,6 +113,9 @@ public class PastDashboardStateService {
         sampledMetrics == null ? null : sampledMetrics.roundTripMs(),
         sampledMetrics == null || sampledMetrics.roundTripMs() == null ? null : sampledMetrics.at(),
         node.since(),
+        null,
+        null,
+        null,
         null);
   }
 

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param lastAnswerAt null if it has never responded
  * @param since when it entered this state
  * @param simulated the fault simulated on this node, for display only; null if there is none
+ * @param lagAnalysis the cause and forecast; null unless it is a standby with sustained lag
+ * @param walBytesPerSecond the published primary's recent WAL rate; null for other nodes, and until
+ *     it is measured
  */
 public record NodeView(
     NodeId id,
@@ -40,7 +43,77 @@ public record NodeView(
     @Nullable Duration roundTrip,
     @Nullable Instant lastAnswerAt,
     Instant since,
-    @Nullable SimulatedFault simulated) {
+    @Nullable SimulatedFault simulated,
+    @Nullable LagAnalysis lagAnalysis,
+    @Nullable Long walBytesPerSecond) {
+
+  /** Creates a view without the values that need a series of probes. */
+  public NodeView(
+      NodeId id,
+      String name,
+      String region,
+      String role,
+      NodeState state,
+      String detail,
+      @Nullable Integer timeline,
+      @Nullable Lsn position,
+      @Nullable Lsn replayed,
+      ServerState.@Nullable Sender sender,
+      @Nullable Long lagBytes,
+      @Nullable Duration lagTime,
+      @Nullable Duration roundTrip,
+      @Nullable Instant lastAnswerAt,
+      Instant since,
+      @Nullable SimulatedFault simulated) {
+    this(
+        id,
+        name,
+        region,
+        role,
+        state,
+        detail,
+        timeline,
+        position,
+        replayed,
+        sender,
+        lagBytes,
+        lagTime,
+        roundTrip,
+        lastAnswerAt,
+        since,
+        simulated,
+        null,
+        null);
+  }
+
+  public NodeView withTrends(@Nullable LagAnalysis analysis, @Nullable Long walRate) {
+    return new NodeView(
+        id,
+        name,
+        region,
+        role,
+        state,
+        detail,
+        timeline,
+        position,
+        replayed,
+        sender,
+        lagBytes,
+        lagTime,
+        roundTrip,
+        lastAnswerAt,
+        since,
+        simulated,
+        analysis,
+        walRate);
+  }
+
+  /** Returns the lag by stage, which totals at most {@link #lagBytes}; null if that is unknown. */
+  public @Nullable LagStages lagStages() {
+    return lagBytes == null || position == null || replayed == null
+        ? null
+        : LagStages.of(new Lsn(replayed.bytes() + lagBytes), sender, position, replayed);
+  }
 
   /** Returns its {@code sync_state}; null unless it streams from the primary. */
   public @Nullable String syncState() {
