@@ -45,10 +45,12 @@ public record ServerInspection(
           "default_transaction_read_only",
           "fsync",
           "full_page_writes",
+          "idle_replication_slot_timeout",
           "max_connections",
           "max_locks_per_transaction",
           "max_prepared_transactions",
           "max_replication_slots",
+          "max_slot_wal_keep_size",
           "max_wal_senders",
           "max_wal_size",
           "max_worker_processes",
@@ -68,7 +70,8 @@ public record ServerInspection(
           "synchronous_standby_names",
           "wal_keep_size",
           "wal_level",
-          "wal_log_hints");
+          "wal_log_hints",
+          "wal_segment_size");
 
   /** One result row; its {@link Kind} defines the columns. */
   public record Fact(Kind kind, String name, String value, String more) {}
@@ -107,6 +110,8 @@ public record ServerInspection(
      * A physical slot's name, a marker if it retains no WAL, and {@code used} while it is active.
      */
     SLOT,
+    /** A physical slot's name, its restart position in bytes, and its inactive time in seconds. */
+    SLOT_RETENTION,
     /** A slot that keeps no WAL any more, its type, and why. */
     LOST_SLOT,
     /** An unused physical slot that holds back VACUUM. */
