@@ -101,6 +101,16 @@ final class CloudNativePgClientTest {
   }
 
   @Test
+  void failedArchivingBlocksOnlyADemotion() throws InterruptedException {
+    assertThat(east.topology().blocker()).isNull();
+    kubernetes.set("east", "/status/conditions/1", "status", "False");
+    assertThat(east.topology().blocker()).contains("WAL archiving fails");
+    assertThat(east.status().denial()).as("a switchover within the cluster").isNull();
+    kubernetes.set("east", "/spec/replica", "primary", "west");
+    assertThat(east.topology().blocker()).as("the promotion of a replica cluster").isNull();
+  }
+
+  @Test
   void refusesTheResourceOfAnotherCluster() throws InterruptedException {
     kubernetes.set("east", "/metadata/annotations", "failover-dashboard/cluster", "staging");
     assertThat(east.status().silence()).endsWith("failover-dashboard/cluster=east");

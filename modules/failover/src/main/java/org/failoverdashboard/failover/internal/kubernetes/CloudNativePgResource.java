@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -104,7 +105,6 @@ record CloudNativePgResource(JsonNode json) {
   }
 
   private ReplicaTopology topology(@Nullable String specError) {
-    boolean delayed = isReplica() && json.at("/spec/replica").has("minApplyDelay");
     return new ReplicaTopology(
         text("/metadata/resourceVersion"),
         self(),
@@ -115,9 +115,24 @@ record CloudNativePgResource(JsonNode json) {
             .toList(),
         isDemoting(),
         token(),
-        delayed
-            ? "CloudNativePG accepts no promotion token while spec.replica.minApplyDelay is set"
-            : specError);
+        roleChangeBlocker().orElse(specError));
+  }
+
+  private Optional<String> roleChangeBlocker() {
+    if (isReplica()) {
+      return json.at("/spec/replica").has("minApplyDelay")
+          ? Optional.of(
+              "CloudNativePG accepts no promotion token while spec.replica.minApplyDelay is set")
+          : Optional.empty();
+    }
+    // A demotion fences all pods until the last segment is archived, and cannot be reverted before.
+    return json.at("/status/conditions")
+        .valueStream()
+        .filter(it -> it.path("type").asText().equals("ContinuousArchiving"))
+        .filter(it -> it.path("status").asText().equals("False"))
+        .findFirst()
+        .map(_ ->
+            "WAL archiving fails, so a demotion would stop all its pods indefinitely; fix the error in its ContinuousArchiving condition first");
   }
 
   /** Returns null for a missing or unreadable token, which therefore never leads to a promotion. */
