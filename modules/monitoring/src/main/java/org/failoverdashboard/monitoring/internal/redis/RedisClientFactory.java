@@ -76,6 +76,8 @@ final class RedisClientFactory {
   private static void sentinel(Config config, RedisUrl url) {
     masters(config.useSentinelServers())
         .setMasterName(url.master())
+        .setSentinelUsername(url.sentinelUser())
+        .setSentinelPassword(url.sentinelPassword())
         .setCheckSentinelsList(false) // one that answers is enough to find the master
         .addSentinelAddress(url.addresses().toArray(String[]::new));
   }

@@ -23,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  * allowed only for a single server; in a list use host names.
  *
  * @param user null for Redis's default user
- * @param password for the Redis servers, never sent to Sentinels; null if there is none
+ * @param password for the Redis servers; null if there is none
  * @param database the database number; always 0 with Sentinel and Cluster
  * @param master the Sentinel master name; null without Sentinels
+ * @param sentinelUser the {@code sentinel_user} parameter; null to use {@code user}
+ * @param sentinelPassword the {@code sentinel_password} parameter; if it is null, Sentinels that
+ *     require a password receive {@code password}
  */
 record RedisUrl(
     Topology topology,
@@ -34,7 +37,9 @@ record RedisUrl(
     @Nullable String password,
     List<HostPort> servers,
     int database,
-    @Nullable String master) {
+    @Nullable String master,
+    @Nullable String sentinelUser,
+    @Nullable String sentinelPassword) {
   private static final int DEFAULT_PORT = 6379;
   private static final int DEFAULT_SENTINEL_PORT = 26379;
 
@@ -50,7 +55,7 @@ record RedisUrl(
   static RedisUrl parse(String text) {
     URI uri = uri(text);
     String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
-    boolean tls = scheme.equals("rediss") || "tls=true".equals(uri.getQuery());
+    boolean tls = scheme.equals("rediss") || "true".equals(parameter(uri, "tls"));
     return switch (scheme) {
       case "redis", "rediss" -> of(Topology.SINGLE, tls, uri);
       case "sentinel" -> of(Topology.SENTINEL, tls, uri);
@@ -95,7 +100,19 @@ record RedisUrl(
         signIn.length == 0 ? null : decoded(signIn[signIn.length - 1]),
         servers,
         topology == Topology.SENTINEL ? 0 : database(topology, uri),
-        topology == Topology.SENTINEL ? master(uri) : null);
+        topology == Topology.SENTINEL ? master(uri) : null,
+        parameter(uri, "sentinel_user"),
+        parameter(uri, "sentinel_password"));
+  }
+
+  private static @Nullable String parameter(URI uri, String name) {
+    String query = uri.getRawQuery() == null ? "" : uri.getRawQuery();
+    for (String pair : query.split("&", -1)) {
+      if (pair.startsWith(name + "=")) {
+        return decoded(pair.substring(name.length() + 1));
+      }
+    }
+    return null;
   }
 
   private static HostPort server(String text, int defaultPort) {

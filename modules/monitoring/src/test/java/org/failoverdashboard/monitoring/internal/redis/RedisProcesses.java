@@ -117,6 +117,15 @@ final class RedisProcesses implements AutoCloseable {
   }
 
   /** As {@code FAILOVER_REDIS_URL} wants it. */
+  void requireSentinelPassword(String password) {
+    for (RedisServer sentinel : sentinels) {
+      InlineRedisClient client = new InlineRedisClient(sentinel.port(), "");
+      client.run("SENTINEL CONFIG SET sentinel-pass " + password);
+      client.run("ACL SETUSER default >" + password);
+      await(() -> client.run("PING").contains("NOAUTH"));
+    }
+  }
+
   String sentinelUrl() {
     return "sentinel://:" + PASSWORD + "@" + hosts(sentinels) + "/" + MASTER + query();
   }

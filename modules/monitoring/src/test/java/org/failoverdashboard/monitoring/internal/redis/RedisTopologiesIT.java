@@ -33,10 +33,12 @@ class RedisTopologiesIT {
       new StubMonitoringService(ObservationScenario.healthy("eu", "us"));
 
   @Test
-  void sentinelSharingSurvivesMasterFailure() {
+  void sentinelsWithTheirOwnPasswordSurviveMasterFailure() {
     try (RedisProcesses redis =
         RedisProcesses.behindSentinels(directory, time, Names.ADDRESSES, Optional.empty())) {
-      sharesAndGoesOn(redis.sentinelUrl(), Optional.empty(), redis::killMaster);
+      redis.requireSentinelPassword("a&b");
+      sharesAndGoesOn(
+          redis.sentinelUrl() + "?sentinel_password=a%26b", Optional.empty(), redis::killMaster);
     }
   }
 

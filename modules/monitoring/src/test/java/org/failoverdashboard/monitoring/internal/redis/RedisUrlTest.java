@@ -62,6 +62,18 @@ class RedisUrlTest {
   }
 
   @Test
+  void parsesSentinelLoginTogetherWithTls() {
+    RedisUrl url =
+        RedisUrl.parse("sentinel://:pw@s1/main?sentinel_user=ops&tls=true&sentinel_password=a%26b");
+
+    assertThat(url.tls()).isTrue();
+    assertThat(url.password()).isEqualTo("pw");
+    assertThat(url.sentinelUser()).isEqualTo("ops");
+    assertThat(url.sentinelPassword()).isEqualTo("a&b");
+    assertThat(url.toString()).doesNotContain("a&b");
+  }
+
+  @Test
   void parsesSentinels() {
     RedisUrl url = RedisUrl.parse("sentinel://:pw@s1:26380,s2/main");
 
