@@ -6,14 +6,16 @@
   <variable name="failover.http.port" defaultValue="9080"/>
   <variable name="failover.https.port" defaultValue="9443"/>
 
-  <!-- Liberty can leave a page request unfinished after an upgrade to HTTP/2 (h2c). HTTPS still offers HTTP/2. -->
+  <!-- Liberty can leave a page request unfinished after an upgrade to HTTP/2 (h2c). -->
   <httpEndpoint id="defaultHttpEndpoint"
                 protocolVersion="http/1.1"
                 host="${failover.http.host}"
                 httpPort="${failover.http.port}"
                 httpsPort="-1"
                 httpOptionsRef="limits"/>
+  <!-- Up to Liberty 26.0.0.7, an HTTP/2 client can exhaust the server's memory (CVE-2026-11897). -->
   <httpEndpoint id="httpsEndpoint"
+                protocolVersion="http/1.1"
                 host="${failover.https.host}"
                 httpPort="-1"
                 httpsPort="${failover.https.port}"

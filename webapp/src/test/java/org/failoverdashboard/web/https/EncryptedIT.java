@@ -99,6 +99,11 @@ final class EncryptedIT {
   }
 
   @Test
+  void declinesHttp2() throws Exception {
+    assertThat(over("/login.xhtml").version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+  }
+
+  @Test
   void olderVersionsOfTlsAreRefused() throws Exception {
     assertThat(greeted("0303")).as("TLS 1.2").containsExactly(HANDSHAKE);
     assertThat(greeted("0302"))
