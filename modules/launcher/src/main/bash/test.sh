@@ -155,6 +155,7 @@ install_test_programs() {
   need "The test of host access" openssh-client ssh-keygen
   need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
   [ "$1" != default ] || return 0
+  need "The test of backups" pgbackrest
   need "The test of load balancing" haproxy /usr/sbin/haproxy
   need "The test of logical slots" postgresql-client pg_recvlogical
   need "The setup test" openssh-server /usr/sbin/sshd
