@@ -18,6 +18,7 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 
 /**
  * A real PgBouncer in transaction mode, with one configuration file for each node of a lab cluster.
+ * The variable {@code LAB_PGBOUNCER} selects another executable.
  */
 public final class LabPgBouncer implements AutoCloseable {
   public static final String DATABASE = "app-db";
@@ -49,6 +50,7 @@ public final class LabPgBouncer implements AutoCloseable {
                   """
                   [databases]
                   %s = host=%s port=%d dbname=%s
+                  undeclared = host=%2$s port=%3$d dbname=%4$s
                   [pgbouncer]
                   listen_addr = 127.0.0.1
                   listen_port = %d
@@ -72,7 +74,9 @@ public final class LabPgBouncer implements AutoCloseable {
     process =
         ChildProcess.start(
             ProcessUser.detect(),
-            List.of("/usr/sbin/pgbouncer", file(cluster.primary().orElseThrow().name()).toString()),
+            List.of(
+                System.getenv().getOrDefault("LAB_PGBOUNCER", "/usr/sbin/pgbouncer"),
+                file(cluster.primary().orElseThrow().name()).toString()),
             Map.of(),
             home,
             directory.resolve("pgbouncer-" + port + ".log"));
@@ -107,6 +111,11 @@ public final class LabPgBouncer implements AutoCloseable {
   /** Connects as an application does. */
   public Connection connect() throws SQLException {
     return open(DATABASE + "?prepareThreshold=0");
+  }
+
+  /** Connects to a database that the inventory does not list, like that of another cluster. */
+  public Connection connectToUndeclared() throws SQLException {
+    return open("undeclared?prepareThreshold=0");
   }
 
   public Connection console() throws SQLException {

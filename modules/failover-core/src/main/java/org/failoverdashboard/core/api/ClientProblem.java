@@ -14,6 +14,7 @@ public record ClientProblem(Cause cause, String subject, String detail) {
     POOLER_MISROUTED,
     POOLER_UNVERIFIED,
     POOLER_SESSION_MODE,
+    POOLER_AUTH_QUERY,
     DNS_NOT_UPDATED,
     DNS_PORTS,
     LOAD_BALANCER_INCOMPLETE

@@ -51,6 +51,13 @@ final class ClientChecks {
               "Pooler {name} drains only when its clients disconnect, so a switchover may be refused: {value}.",
               "Set pool_mode = transaction if the applications allow it."),
           check(
+              "pooler-auth-query",
+              Severity.WORTH_KNOWING,
+              Cause.POOLER_AUTH_QUERY,
+              "a pooler may need a database to authenticate its console user",
+              "Pooler {name} may refuse console logins during a pause or an outage: {value}.",
+              "Make sure that this user is in auth_file, which cannot be checked from here. Otherwise, the pooler may not be resumed or rerouted."),
+          check(
               "dns-not-updated",
               Severity.HOLDS_WRITES_UP,
               Cause.DNS_NOT_UPDATED,

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
@@ -120,6 +122,49 @@ class ClientRoutingIT extends DedicatedLab {
                 .anyMatch(it -> it.reason().contains("was routed to")));
     try (Connection client = first.connect()) {
       assertWritesOn(client, target);
+    }
+  }
+
+  @Test
+  void switchoverIgnoresTransactionsInOtherPausedDatabases() throws Exception {
+    LabNode target = lab.standbys().getFirst();
+    try (Connection unrelated = first.connectToUndeclared();
+        Connection console = first.console();
+        Connection client = first.connect()) {
+      assertWritesOn(client, lab.primary());
+      unrelated.setAutoCommit(false);
+      Sql.execute(unrelated, "select 1");
+      console.setNetworkTimeout(Runnable::run, 200);
+      assertThatThrownBy(() -> Sql.execute(console, "PAUSE undeclared"))
+          .hasCauseInstanceOf(SocketTimeoutException.class);
+
+      UUID id = switchOver(target);
+      lab.await("the operation has ended", () -> operation(id).endedAt() != null);
+      assertWritesOn(client, target);
+    }
+  }
+
+  @Test
+  void globalPauseIsReportedAndSurvivesFailover() throws Exception {
+    try (Connection client = first.connect()) {
+      new SqlClient(first::console).execute("PAUSE");
+      FutureTask<String> query =
+          new FutureTask<>(() -> Sql.one(client, "show port", row -> row.getString(1)));
+      Thread.startVirtualThread(query);
+      lab.await(
+          "the pause is reported",
+          () -> poolers().stream().anyMatch(it -> it.paused() && !it.problems().isEmpty()));
+      assertRefused(lab.standbys().getFirst(), "all its databases are paused");
+
+      lab.primary().server().killHost();
+      lab.await(
+          "the pooler is rerouted",
+          () ->
+              lab.told("cluster.clients_routed").stream()
+                  .anyMatch(it -> it.reason().contains("was left paused and leads to")));
+      assertThat(query).isNotDone();
+      new SqlClient(first::console).execute("RESUME");
+      assertThat(query.get()).isEqualTo(port(lab.primary()));
     }
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.clients;
 
+import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -25,6 +26,7 @@ final class PgBouncerConsole implements AutoCloseable {
   /** Limits every command. For PAUSE, it is the time that open transactions have to end. */
   static final int TIMEOUT_SECONDS = 3;
 
+  private static final int PAUSE_RESPONSE_MILLIS = 250;
   private static final int MAX_BLOCKERS = 5;
 
   /**
@@ -116,9 +118,13 @@ final class PgBouncerConsole implements AutoCloseable {
   }
 
   Map<String, String> settings() throws SQLException {
-    Map<String, String> settings = new HashMap<>();
-    Sql.each(connection, "SHOW CONFIG", row -> settings.put(text(row, "key"), text(row, "value")));
-    return settings;
+    return keysAndValues("CONFIG");
+  }
+
+  private Map<String, String> keysAndValues(String view) throws SQLException {
+    Map<String, String> values = new HashMap<>();
+    Sql.each(connection, "SHOW " + view, row -> values.put(text(row, "key"), text(row, "value")));
+    return values;
   }
 
   /** Describes the first sessions that still hold a server connection. */
@@ -141,6 +147,50 @@ final class PgBouncerConsole implements AutoCloseable {
         .stream()
         .limit(MAX_BLOCKERS)
         .toList();
+  }
+
+  /** Whether SHOW STATE exists, which is the case since PgBouncer 1.19. */
+  boolean reportsState() throws SQLException {
+    return connection.getMetaData().getDatabaseMajorVersion() > 1
+        || connection.getMetaData().getDatabaseMinorVersion() >= 19;
+  }
+
+  /**
+   * Whether PAUSE without a database, or SUSPEND, is in effect. SHOW DATABASES reports neither.
+   * Without {@link #reportsState}, each call adds an error to PgBouncer's log.
+   */
+  boolean isGloballyPaused() throws SQLException {
+    if (reportsState()) {
+      return "no".equals(keysAndValues("STATE").get("active"));
+    }
+    try {
+      // The console's database can never be paused, but the error differs during a global pause.
+      run("PAUSE", "pgbouncer");
+      return false;
+    } catch (SQLException refusal) {
+      if (connection.isClosed()) {
+        throw refusal;
+      }
+      return String.valueOf(refusal.getMessage()).contains("already suspended/paused");
+    }
+  }
+
+  /**
+   * Starts a pause, which outlasts this connection. The connection must not be used again.
+   *
+   * @return whether PgBouncer promptly confirmed that the database has drained
+   */
+  boolean pause(String database) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, PAUSE_RESPONSE_MILLIS);
+    try {
+      run("PAUSE", database);
+      return true;
+    } catch (SQLException error) {
+      if (error.getCause() instanceof SocketTimeoutException) {
+        return false;
+      }
+      throw error;
+    }
   }
 
   /** Runs PAUSE, RESUME, KILL or RECONNECT. The inventory allows no quotes in database names. */

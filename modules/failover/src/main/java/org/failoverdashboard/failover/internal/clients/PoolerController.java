@@ -1,12 +1,12 @@
 package org.failoverdashboard.failover.internal.clients;
 
-import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.failoverdashboard.core.api.ClientProblem;
-import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.internal.clients.PgBouncerConsole.Database;
 import org.failoverdashboard.failover.internal.clients.RouteStore.Route;
@@ -58,6 +58,8 @@ final class PoolerController {
   private volatile @Nullable Pause pause;
   private @Nullable Reconciled reconciled;
   private long nextReloadNanos;
+  private final Set<String> drained = new HashSet<>();
+  private long nextDrainCheckNanos;
 
   PoolerController(ClusterId cluster, Pooler pooler, RoutingContext context) {
     this.cluster = cluster;
@@ -97,11 +99,16 @@ final class PoolerController {
     probe.disconnect();
     resumeIfDue();
     for (ClientProblem problem : probe.configurationProblems(probe.console().databases())) {
-      if (problem.cause() != Cause.POOLER_SESSION_MODE) {
+      if (PoolerRules.preventsSwitchover(problem)) {
         throw new SQLException(problem.detail());
       }
     }
+    if (probe.console().isGloballyPaused()) {
+      throw new SQLException(PoolerProbe.GLOBAL_PAUSE);
+    }
     recordPause(new Route(primary.id(), pooler.databases()));
+    drained.clear();
+    nextDrainCheckNanos = context.time().nanoTime();
     held = true;
   }
 
@@ -115,24 +122,44 @@ final class PoolerController {
             probe.isRouteKnown() ? ROUTE_TIMEOUT : SHORT_ROUTE_TIMEOUT);
   }
 
-  /** Pauses a database on a connection of its own, because PAUSE blocks until it has drained. */
-  void drain(String database) throws SQLException {
+  /**
+   * Pauses a database and waits until it has drained. PgBouncer responds to PAUSE only when all
+   * paused databases have drained, including those of other clusters, so this polls as well.
+   */
+  void drain(String database) throws SQLException, InterruptedException {
+    long deadline;
     try (PgBouncerConsole console = probe.connect()) {
-      console.run("PAUSE", database);
-    } catch (SQLException error) {
-      if (!(error.getCause() instanceof SocketTimeoutException)) {
-        throw error;
-      }
-      try (PgBouncerConsole console = probe.connect()) {
-        List<String> blockers = console.blockers();
-        throw new SQLException(
-            "it did not drain within %d s%s"
-                .formatted(
-                    PgBouncerConsole.TIMEOUT_SECONDS,
-                    blockers.isEmpty() ? "" : " because of " + String.join(", ", blockers)),
-            error);
+      deadline = context.after(Duration.ofSeconds(PgBouncerConsole.TIMEOUT_SECONDS));
+      if (console.pause(database)) {
+        return;
       }
     }
+    while (!hasDrained(database)) {
+      if (context.passed(deadline)) {
+        throw drainTimeout();
+      }
+      context.time().sleep(POLL);
+    }
+  }
+
+  /** All drain threads share one listing, because each costs a round trip while clients wait. */
+  private synchronized boolean hasDrained(String database) throws SQLException {
+    if (!drained.contains(database) && context.passed(nextDrainCheckNanos)) {
+      probe.console().databases().stream()
+          .filter(it -> it.paused() && it.connections() == 0)
+          .forEach(it -> drained.add(it.name()));
+      nextDrainCheckNanos = context.after(POLL);
+    }
+    return drained.contains(database);
+  }
+
+  private synchronized SQLException drainTimeout() throws SQLException {
+    List<String> blockers = probe.console().blockers();
+    return new SQLException(
+        "it did not drain within %d s%s"
+            .formatted(
+                PgBouncerConsole.TIMEOUT_SECONDS,
+                blockers.isEmpty() ? "" : " because of " + String.join(", ", blockers)));
   }
 
   /** Loads the target's file once, which is the only way to test it before the primary changes. */
@@ -185,15 +212,19 @@ final class PoolerController {
   /** Uses KILL, because PAUSE would wait for a failed server. KILL also pauses the database. */
   private void dropConnections(NodeId formerPrimary) throws SQLException {
     List<String> running =
-        probe.console().databases().stream()
-            .filter(it -> !it.paused())
-            .map(Database::name)
-            .toList();
+        probe.console().isGloballyPaused()
+            ? List.of()
+            : probe.console().databases().stream()
+                .filter(it -> !it.paused())
+                .map(Database::name)
+                .toList();
     recordPause(new Route(formerPrimary, running));
     for (String database : running) {
       probe.console().run("KILL", database);
     }
-    report("dropped its connections to the former primary");
+    if (!running.isEmpty()) {
+      report("dropped its connections to the former primary");
+    }
   }
 
   /** A restarted PgBouncer returns to the file on its command line. */
@@ -225,7 +256,7 @@ final class PoolerController {
     resume(route.paused(), !outcome.primary().equals(route.primary()));
     pause = null;
     held = false;
-    report("was resumed" + outcome.detail());
+    report((route.paused().isEmpty() ? "was left paused" : "was resumed") + outcome.detail());
     context.store().write(cluster, pooler.address(), new Route(outcome.primary(), List.of()));
   }
 

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * otherwise.
  */
 final class PoolerProbe {
+  static final String GLOBAL_PAUSE = "all its databases are paused or suspended";
+
   private static final Duration ROUTE_INTERVAL = Duration.ofSeconds(30);
   private static final Duration ROUTE_RETRY = Duration.ofSeconds(3);
 
@@ -88,6 +90,15 @@ final class PoolerProbe {
       List<Database> databases = console().databases();
       List<ClientProblem> problems = new ArrayList<>(configurationProblems(databases));
       boolean paused = databases.stream().anyMatch(Database::paused);
+      PgBouncerConsole.Clients clients = console().clients();
+      boolean stalled =
+          !paused
+              && clients.waiting() > 0
+              && databases.stream().allMatch(it -> it.connections() == 0);
+      if ((stalled || console().reportsState()) && console().isGloballyPaused()) {
+        paused = true;
+        problems.add(new ClientProblem(Cause.POOLER_PAUSED, address, GLOBAL_PAUSE));
+      }
       Node primary = context.primary(cluster).orElse(null);
       if (primary != null
           && !paused
@@ -95,7 +106,6 @@ final class PoolerProbe {
           && context.acceptsWrites(cluster, primary)) {
         routeProblem(primary, databases).ifPresent(problems::add);
       }
-      PgBouncerConsole.Clients clients = console().clients();
       return new PoolerStatus(
           address,
           pooler.databases(),

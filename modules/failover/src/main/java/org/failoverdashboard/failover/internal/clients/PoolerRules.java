@@ -35,6 +35,15 @@ final class PoolerRules {
           Cause.POOLER_NOT_SWITCHABLE,
           "with so_reuseport, a command reaches only one of the processes on the port");
     }
+    // Without auth_dbname, PgBouncer does not run auth_query for console logins.
+    String authDatabase = settings.getOrDefault("auth_dbname", "");
+    String authUser = settings.getOrDefault("auth_user", "");
+    if (!authDatabase.isEmpty() && !authUser.isEmpty() && !authUser.equals(pooler.user())) {
+      add.accept(
+          Cause.POOLER_AUTH_QUERY,
+          "it looks up %s in database %s unless auth_file lists that user"
+              .formatted(pooler.user(), authDatabase));
+    }
     pooler.databases().stream()
         .filter(name -> databases.stream().noneMatch(it -> it.name().equals(name)))
         .forEach(name -> add.accept(Cause.POOLER_NOT_SWITCHABLE, "it has no database " + name));
@@ -54,6 +63,11 @@ final class PoolerRules {
       }
     }
     return problems;
+  }
+
+  static boolean preventsSwitchover(ClientProblem problem) {
+    return problem.cause() != Cause.POOLER_SESSION_MODE
+        && problem.cause() != Cause.POOLER_AUTH_QUERY;
   }
 
   /**

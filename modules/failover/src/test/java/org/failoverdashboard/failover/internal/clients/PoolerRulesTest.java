@@ -26,6 +26,25 @@ class PoolerRulesTest {
   }
 
   @Test
+  void warnsWhenTheConsoleLoginMayNeedADatabase() {
+    assertThat(problemsWithAuthQuery("lookup", "app"))
+        .noneMatch(PoolerRules::preventsSwitchover)
+        .extracting(ClientProblem::cause)
+        .containsExactly(Cause.POOLER_AUTH_QUERY);
+    assertThat(problemsWithAuthQuery("lookup", "")).isEmpty();
+    assertThat(problemsWithAuthQuery("", "app")).isEmpty();
+    assertThat(problemsWithAuthQuery("admin", "app")).isEmpty();
+  }
+
+  private static List<ClientProblem> problemsWithAuthQuery(String user, String database) {
+    return PoolerRules.problems(
+        POOLER,
+        List.of(at("proxy")),
+        Map.of("admin_users", "admin", "auth_user", user, "auth_dbname", database),
+        List.of());
+  }
+
+  @Test
   void findsWhatPreventsASwitch() {
     assertThat(
             PoolerRules.problems(
