@@ -13,6 +13,11 @@ REWIND='user=rewind dbname=postgres'    # pg_rewind connection parameters; empty
 SLOT=                                   # replication slot; defaults to the server's primary_slot_name
 WAL_DIRECTORY=                          # target of the pg_wal link, for a rebuild of an empty data directory
 COPY_OPTIONS=                           # more options of pg_basebackup, such as --tablespace-mapping=OLD=NEW
+RESTORE=                                # shell command that restores a backup into the empty directory %p. It is tried
+                                        # before pg_basebackup; see docs/operations/wal-archive.md
+RESTORE_TABLESPACE=                     # appended to RESTORE for each tablespace: %o is its OID, %p its directory
+RESTORE_SECONDS=7200                    # time limit for the restore and its WAL replay
+RESTORE_STALL_SECONDS=300               # time limit for a restored server to get its next WAL segment
 ARCHIVE_SECONDS=60                      # time limit for archiving the remaining WAL before the rejoin
 SAVE_DIRECTORY=                         # for the diverged WAL and the server log; defaults to ~postgres/rejoin-saved
 SAVE_DAYS=30                            # a later rejoin deletes what was saved there more than this many days ago
@@ -29,15 +34,16 @@ rebuild='' required=''
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"
-for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS; do
+for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS RESTORE_SECONDS RESTORE_STALL_SECONDS; do
   [[ ${!name} =~ ^(0|[1-9][0-9]{0,8})$ ]] || die "$name in $settings must be a whole number, but is '${!name}'. Nothing was changed."
 done
 usual_files='postgresql.conf pg_hba.conf pg_ident.conf pg_hosts.conf server.crt server.key root.crt root.crl'
 data_files='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)'
 made_here=.replaced-by-rejoin # marks each .old directory that this script may delete
+restore_marker=.restored-by-rejoin # holds the primary's timeline until a restored server streams
 rewind_marker=0-interrupted-pg_rewind-of-
 no_end=7FFFFFFF/FFFFFFFF      # the end of a current timeline
-debian_log='' systemd_stop='' known_wal='' may_discard=''
+debian_log='' systemd_stop='' known_wal='' may_discard='' data_source='' restore_error=''
 keep_all_wal="wal_keep_size = '1000TB'"
 # Without these, a primary that fails during the rejoin would block it, and every retry, for hours.
 timeouts='connect_timeout=10 keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000'
@@ -277,6 +283,21 @@ archive_command, or discard the file by deleting its .ready file in pg_wal/archi
   done
   [ ${#files[@]} = "$failed" ] || say "archived $((${#files[@]} - failed)) remaining WAL files"
   [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
+  [ "$failed" != 0 ] || confirm_archive
+}
+
+# Records that this former primary has left no gap in the archive. Failover Dashboard reads the line from the output.
+confirm_archive() {
+  local file end
+  if is_standby || [ -z "$fork" ]; then return; fi
+  end=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || format_lsn "$fork")")
+  for file in "$DATA/pg_wal/$(printf %08X "$(own_timeline)")"*; do
+    file=${file##*/}
+    [[ $file =~ ^[0-9A-F]{24}$ ]] || continue
+    (((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * segment_size <= end)) || break
+    [ -e "$DATA/pg_wal/archive_status/$file.done" ] || return 0 # a power failure can lose a .ready file
+  done
+  say "the WAL segments of timeline $(own_timeline) before $(format_lsn "$end") are archived" | as_postgres tee "$kept/.archived" >/dev/null
 }
 
 is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
@@ -978,6 +999,170 @@ base_backup() { # DIRECTORY [OPTION...]
     ${options[@]+"${options[@]}"} $COPY_OPTIONS
 }
 
+# Prints why RESTORE cannot be used for the directories in staged, or nothing if it can.
+why_not_restorable() {
+  if is_unfinished_restore; then
+    echo 'an earlier restore was interrupted'
+  elif [[ $RESTORE != *%p* ]]; then
+    echo "RESTORE in $settings lacks %p, so it could overwrite the old data"
+  elif [[ ${!disks[*]} == *pg_tblspc* && $RESTORE_TABLESPACE != *%p* ]]; then
+    echo "RESTORE_TABLESPACE in $settings lacks %p, so the old tablespaces could be overwritten"
+  elif [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping|--waldir) ]]; then
+    echo 'COPY_OPTIONS relocates directories'
+  elif [[ $(configured recovery_min_apply_delay) == [1-9]* ]]; then
+    echo 'recovery_min_apply_delay would keep the server from catching up'
+  fi
+}
+
+# Such a directory holds nothing of its own. Any promotion since the restore invalidates the marker.
+is_unfinished_restore() { [ -e "$DATA/standby.signal" ] && grep -qsx "$timeline" "$DATA/$restore_marker"; }
+
+# Runs RESTORE. The directories are passed as arguments, so that the shell does not interpret their names.
+run_restore() {
+  local link option reference="\"\$1\"" command directories=("${staged[$DATA]}")
+  command=${RESTORE//\%p/$reference}
+  for link in "${!disks[@]}"; do
+    [ "$link" != pg_wal ] || continue
+    directories+=("${staged[$(place_of "$link")]}")
+    option=${RESTORE_TABLESPACE//\%o/${link#*/}} reference="\"\${${#directories[@]}}\""
+    command+=" ${option//\%p/$reference}"
+  done
+  as_postgres mkdir -m 700 "${directories[@]}" &&
+    as_postgres timeout -k 10 "$RESTORE_SECONDS" bash -o pipefail -c "$command" restore "${directories[@]}" </dev/null 9<&-
+}
+
+# Prints why the restored files must not replace the old data, or nothing if they may.
+why_restore_unusable() {
+  local link restored=${staged[$DATA]}
+  if ! grep -qsx "$version" "$restored/PG_VERSION" || ! DATA=$restored read_control; then
+    echo "RESTORE left no PostgreSQL $version data directory in $restored"
+  elif [ "$(control 'Database system identifier')" != "$system" ]; then
+    echo 'the backup belongs to another cluster'
+  elif [ -L "$restored/pg_wal" ]; then
+    echo 'RESTORE made pg_wal a link instead of a directory'
+  else
+    for link in "${!disks[@]}"; do
+      if [ "$link" = pg_wal ] || [ "$restored/$link" -ef "${staged[$(place_of "$link")]}" ]; then continue; fi
+      echo "RESTORE did not relocate tablespace ${link#*/}"
+      return
+    done
+  fi
+}
+
+# Gives the restored files the layout that pg_basebackup would have created.
+prepare_restored() {
+  local restored=${staged[$DATA]} lines
+  as_postgres chmod go-w,o-rx "$restored" && as_postgres mkdir -p "$restored/pg_wal/archive_status" &&
+    as_postgres rm -f "$restored"/{recovery.signal,postmaster.pid} || return
+  [ -z "${disks[pg_wal]-}" ] || as_postgres mv -T "$restored/pg_wal" "${staged[$(place_of pg_wal)]}" || return
+  # pgBackRest writes the directory's temporary name into restore_command.
+  lines=$(as_postgres cat "$restored/postgresql.auto.conf" 2>/dev/null || true)
+  lines=${lines//"$restored"/"$DATA"}
+  backup_restore_command=$(grep '^restore_command *=' <<<"$lines" || true)
+  as_postgres tee "$restored/postgresql.auto.conf" <<<"$lines" >/dev/null &&
+    as_postgres tee "$restored/$restore_marker" <<<"$timeline" >/dev/null && sync -f "$restored"
+}
+
+# Fills the directories in staged from the user's backup. On failure, removes them and sets restore_error.
+restore_backup() {
+  local status=0
+  [ -n "$RESTORE" ] && [ -z "$restore_error" ] || return
+  restore_error=$(why_not_restorable)
+  [ -z "$restore_error" ] || return
+  say "restoring a backup to ${staged[$DATA]}; any old data $fate"
+  restore_started=$SECONDS
+  run_restore || status=$?
+  case $status in
+    0) restore_error=$(why_restore_unusable) ;;
+    124) restore_error="RESTORE took more than $RESTORE_SECONDS s" ;;
+    *) restore_error="RESTORE failed with exit code $status" ;;
+  esac
+  [ -n "$restore_error" ] || prepare_restored || restore_error='the restored files could not be prepared'
+  [ -n "$restore_error" ] || return 0
+  as_postgres rm -rf "${staged[@]}"
+  return 1
+}
+
+# Prints the PID of the WAL receiver if the server is consistent and streams the primary's timeline. It reads /proc,
+# because this script has no login on the local server.
+streaming_receiver() {
+  local process position
+  grep -qsE '^(ready|standby) *$' "$DATA/postmaster.pid" || return 0
+  while IFS=/ read -r _ _ process _; do
+    as_postgres test "/proc/$process/cwd" -ef "$DATA" || continue
+    if [ -z "$(as_postgres find "/proc/$process/fd" -lname "*/$(printf %08X "$timeline")????????????????" 2>/dev/null)" ]; then
+      # A primary that is idle at the start of a segment has nothing to send.
+      read -r _ _ position _ < <(as_upstream IDENTIFY_SYSTEM) || continue
+      (($(lsn "$position") % $(control 'Bytes per WAL segment') == 0)) || continue
+    fi
+    echo "$process"
+  done < <(grep -lsaE '^postgres: (.*: )?walreceiver' /proc/[0-9]*/cmdline)
+}
+
+# Waits until the restored server streams, and sets restore_error if it does not. A server that cannot use the primary's
+# WAL restarts its receiver again and again, so the same receiver must be found several times.
+await_streaming() { # PID_OF_START_COMMAND
+  local receiver previous='' repeats=0 segment newest='' advanced=$SECONDS
+  read_control
+  while sleep 1; do
+    receiver=$(streaming_receiver)
+    if [ -n "$receiver" ]; then
+      if [ "$receiver" = "$previous" ]; then repeats=$((repeats + 1)); else previous=$receiver repeats=0; fi
+      [ "$repeats" -lt 2 ] || return 0
+    fi
+    segment=$(find "$DATA/pg_wal/archive_status" -printf '%f\n' 2>/dev/null | grep -oE '^[0-9A-F]{24}' | LC_ALL=C sort | tail -n 1 || true)
+    [ "$segment" = "$newest" ] || newest=$segment advanced=$SECONDS
+    if [ ! -d "/proc/$1" ] && ! is_running; then
+      restore_error='the restored server stopped during recovery'
+    elif ((RESTORE_STALL_SECONDS > 0 && SECONDS - advanced > RESTORE_STALL_SECONDS)); then
+      restore_error="the restored server got no WAL${newest:+ after $newest} for $RESTORE_STALL_SECONDS s"
+    elif ((RESTORE_SECONDS > 0 && SECONDS - restore_started > RESTORE_SECONDS)); then
+      restore_error="the restored server did not catch up within $RESTORE_SECONDS s"
+    else
+      continue
+    fi
+    return 0
+  done
+}
+
+# Starts the restored server, and stops it again with restore_error set unless it catches up.
+catch_up() {
+  local borrowed='' starter
+  if [ -z "$(configured restore_command)" ]; then
+    borrowed=yes
+    as_postgres tee -a "$DATA/postgresql.auto.conf" <<<"$backup_restore_command" >/dev/null
+  fi
+  start_server 9<&- & # systemd may wait forever for a server that lacks WAL
+  starter=$!
+  await_streaming "$starter"
+  [ -z "$restore_error" ] || stop_server
+  wait "$starter" || true
+  [ -z "$borrowed" ] || as_postgres sed -i --follow-symlinks "/^restore_command *= *'[^']/d" "$DATA/postgresql.auto.conf"
+  if [ -z "$restore_error" ]; then
+    as_postgres rm "$DATA/$restore_marker"
+    as_postgres "$BIN/pg_ctl" -D "$DATA" -s reload
+  fi
+}
+
+# Replaces the data with the user's backup if that yields a streaming standby, and otherwise with a copy of the primary.
+replace_data() {
+  local had_settings=''
+  ! is_there "$kept/postgresql.auto.conf" || had_settings=yes
+  copy
+  restore_settings
+  [ "$data_source" = backup ] || return 0
+  catch_up
+  [ -n "$restore_error" ] || return 0
+  [ -n "$had_settings" ] || as_postgres rm "$kept/postgresql.auto.conf" # the primary's are newer than the backup's
+  as_postgres touch "$kept"
+  find_disks # replay may have created or dropped tablespaces
+  # The disks have room for two copies, and the old data may be one of them.
+  write_version "$rewind_marker$version"
+  as_postgres find "$DATA/base" "$DATA"/pg_tblspc/*/"PG_${version}_"* -mindepth 1 -delete 2>/dev/null || true
+  copy
+  restore_settings
+}
+
 copy() {
   local link place options=() spare='' old_version fate="stays in $DATA.old"
   local -A staged=()
@@ -988,9 +1173,9 @@ copy() {
     # A part of the old data would be useless.
     [ "${staged[$place]}" = "$place.rejoin-new" ] || { [ "$place" != "$DATA" ] && is_empty "$place"; } || spare=yes
   done < <(places)
-  if is_half_rewound || { [ -z "$unusable" ] && is_spare; }; then spare=yes; fi
+  if is_half_rewound || is_unfinished_restore || { [ -z "$unusable" ] && is_spare; }; then spare=yes; fi
   [ -z "$spare" ] || fate='is deleted afterwards'
-  say "copying $primary to ${staged[$DATA]}; any old data $fate"
+  ! is_unfinished_restore || fate='that was kept before the restore stays'
   for link in "${!disks[@]}"; do
     place=$(place_of "$link")
     case $link in
@@ -998,7 +1183,14 @@ copy() {
       *) options+=("--tablespace-mapping=${disks[$link]}=${staged[$place]}") ;;
     esac
   done
-  base_backup "${staged[$DATA]}" ${options[@]+"${options[@]}"}
+  if restore_backup; then
+    data_source=backup
+  else
+    data_source=primary
+    [ -z "$restore_error" ] || say "falling back to pg_basebackup, because $restore_error"
+    say "copying $primary to ${staged[$DATA]}; any old data $fate"
+    base_backup "${staged[$DATA]}" ${options[@]+"${options[@]}"}
+  fi
   as_postgres touch "${staged[$DATA]}/standby.signal"
   # A node that has lost its configuration gets the primary's.
   is_there "$kept/postgresql.auto.conf" || as_postgres cp "${staged[$DATA]}/postgresql.auto.conf" "$kept"
@@ -1216,6 +1408,8 @@ why_unusable() {
     echo 'holds a newly initialized database cluster'
   elif [ ! -e "$config" ] || [ ! -d "$DATA/pg_wal" ]; then
     echo 'is incomplete'
+  elif is_unfinished_restore; then
+    echo 'holds an unfinished restore'
   fi
 }
 
@@ -1242,8 +1436,7 @@ rebuild_unusable() {
   trap - EXIT
   ! is_new_host || as_postgres chmod 700 "$DATA"
   [ -z "$SLOT" ] || reserve_wal
-  copy
-  restore_settings
+  replace_data
 }
 
 # Stops the primary of a switchover while the target still streams, so that it needs no rewind. Failover Dashboard may
@@ -1275,8 +1468,13 @@ stopped_before_fork() {
 }
 
 finish() {
-  start_standby || die "$node failed to start. Check its log. Its original configuration is saved in $kept"
+  [ "$data_source" = backup ] || start_standby || die "$node failed to start. Check its log. Its original configuration is saved in $kept"
+  [ ! -e "$kept/.archived" ] || as_postgres cat "$kept/.archived"
   as_postgres rm -rf "$kept" "$kept.stopped"
+  case $data_source in
+    backup) say 'data source: the backup (RESTORE)' ;;
+    primary) say "data source: the primary (pg_basebackup)${restore_error:+, because $restore_error}" ;;
+  esac
   say "$node is a standby of $primary"
 }
 
@@ -1310,7 +1508,7 @@ fi
 if [ -n "$rebuild" ] && wanted=$(primary_version) && [[ $("$BIN/postgres" -V) != *") $wanted"[!0-9]* ]]; then
   die "$primary runs PostgreSQL $wanted, but $BIN has another version. Install it, and set BIN or CLUSTER in $settings. Nothing was changed."
 fi
-! is_half_rewound || may_discard=yes
+if is_half_rewound || is_unfinished_restore; then may_discard=yes; fi
 unusable=$(why_unusable)
 if [ -n "$unusable" ]; then
   rebuild_unusable
@@ -1398,7 +1596,6 @@ if [ -z "$is_copied" ]; then
   room=$(missing_room)
   room=${room:-$(missing_space)}
   [ -z "$room" ] || die "pg_rewind cannot rejoin the server, and $room. The server stays stopped."
-  copy
-  restore_settings
+  replace_data
 fi
 finish

@@ -128,6 +128,18 @@ class RejoinScriptIT {
     run(asPostgres("bash", directory + "/recovery.sh", scenario, port(), port()));
   }
 
+  @Test
+  void rebuildRestoresWithPgBackRestAndFallsBackAtAnArchiveGap() throws Exception {
+    restoresOrFallsBack("restore_and_gap");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bad_commands", "interrupted", "new_host", "tablespace"})
+  @Tag("long")
+  void restoresOrFallsBack(String scenario) throws Exception {
+    run(asPostgres("bash", directory + "/backup.sh", scenario, port(), port()));
+  }
+
   private ScriptReport.Parts diverge(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/diverged.sh", scenario, port(), port()));
     List<String> reports = new ArrayList<>();
@@ -142,6 +154,7 @@ class RejoinScriptIT {
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
     Files.copy(Path.of("src/test/resources/recovery-trial.sh"), directory.resolve("recovery.sh"));
+    Files.copy(Path.of("src/test/resources/backup-trial.sh"), directory.resolve("backup.sh"));
     Files.copy(Path.of("src/test/resources/lost-rows.sql"), directory.resolve("lost-rows.sql"));
     if (isRoot()) {
       run(List.of("chown", "-R", "postgres", directory.toString()));
