@@ -135,6 +135,13 @@ final class ReadinessQueries {
         from pg_replication_slots where slot_type = 'physical'
         """);
     ask(
+        Kind.SLOT_RETENTION,
+        """
+        select slot_name::text, pg_wal_lsn_diff(restart_lsn, '0/0')::bigint::text,
+          extract(epoch from now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz)::bigint::text
+        from pg_replication_slots s where slot_type = 'physical' and restart_lsn is not null
+        """);
+    ask(
         Kind.CLIENT,
         """
         select distinct host(client_addr), '', '' from pg_stat_activity
