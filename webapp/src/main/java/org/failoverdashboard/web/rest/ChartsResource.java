@@ -3,6 +3,7 @@ package org.failoverdashboard.web.rest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -45,13 +46,20 @@ public class ChartsResource {
       @Parameter(description = "The instance that took the samples. Default: this instance")
           @QueryParam("observer")
           @Nullable String observer,
+      @Parameter(description = "Include the lag by stage at each point's highest lag")
+          @QueryParam("stages")
+          @DefaultValue("false")
+          boolean stages,
       @BeanParam RangeQuery range) {
     Node found = node(cluster, node);
     RangeQuery.Range asked = range.read(time.now());
     return ChartItem.of(
         cluster,
         node,
-        chartService.chart(found.id(), observer, asked.from(), asked.to(), asked.points()));
+        stages
+            ? chartService.chartWithStages(
+                found.id(), observer, asked.from(), asked.to(), asked.points())
+            : chartService.chart(found.id(), observer, asked.from(), asked.to(), asked.points()));
   }
 
   private Node node(String cluster, String node) {

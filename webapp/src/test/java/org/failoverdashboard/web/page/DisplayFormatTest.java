@@ -159,6 +159,6 @@ class DisplayFormatTest {
   }
 
   private static Point point(int second, double availability, @Nullable Band lagMs) {
-    return new Point(AT.plusSeconds(second), 1, availability, null, lagMs, null, null);
+    return new Point(AT.plusSeconds(second), 1, availability, null, lagMs, null, null, null);
   }
 }

@@ -39,6 +39,7 @@ import org.failoverdashboard.history.internal.samples.MonitoredPeriods;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -97,8 +98,51 @@ class SamplesIT {
     List<Point> points = charts.chart(NODE, null, hour, hour.plusSeconds(60), 60).points();
     assertThat(points)
         .containsExactly(
-            new Point(hour, 1, 1.0, flat(5_000_000_001.0), flat(1.5), flat(20.25), flat(1e9)),
-            new Point(hour.plusSeconds(1), 1, 0.0, null, null, null, null));
+            new Point(hour, 1, 1.0, flat(5_000_000_001.0), flat(1.5), flat(20.25), flat(1e9), null),
+            new Point(hour.plusSeconds(1), 1, 0.0, null, null, null, null, null));
+  }
+
+  @Test
+  void everyResolutionHasTheStagesOfTheHighestLag() throws SQLException {
+    LagStages peak = new LagStages(1, 20, 300, 6L << 30);
+    store.append(
+        List.of(lag(0, new LagStages(900, 900, 900, 0)), lag(61, new LagStages(7, 0, 0, 0))));
+    upkeep.rollUp();
+    store.append(List.of(lag(62, peak), latency(NODE, hour.plusSeconds(63), 1)));
+    Instant end = hour.plusSeconds(3_600);
+    upkeep.rollUp();
+
+    List<Chart> all =
+        IntStream.of(1, 20, 360)
+            .mapToObj(points -> charts.chartWithStages(NODE, null, hour, end, points))
+            .toList();
+
+    assertThat(all)
+        .extracting(Chart::level)
+        .containsExactlyElementsOf(SampleResolution.HOUR.andFiner());
+    assertThat(all).extracting(chart -> chart.points().getLast().lagStages()).containsOnly(peak);
+    assertThat(charts.chart(NODE, null, hour, end, 1).points().getFirst().lagStages()).isNull();
+  }
+
+  @Test
+  void samplesWithoutStagesKeepTheirTotalLag() throws SQLException {
+    store.appendAgain(List.of(new NodeSample(NODE, hour, true, 5L, 1.0, 1.0, null)));
+    upkeep.rollUp();
+
+    for (int points : new int[] {1, 20, 360}) {
+      Point point =
+          charts
+              .chartWithStages(NODE, null, hour, hour.plusSeconds(3_600), points)
+              .points()
+              .getFirst();
+      assertThat(point.lagBytes()).isEqualTo(flat(5));
+      assertThat(point.lagStages()).isNull();
+    }
+  }
+
+  private NodeSample lag(int second, LagStages stages) {
+    return new NodeSample(
+        NODE, hour.plusSeconds(second), true, stages.total(), 1.0, 1.0, null, null, stages);
   }
 
   @Test
@@ -411,7 +455,7 @@ class SamplesIT {
 
   /** A commit takes half as long. */
   private static NodeSample latency(NodeId node, Instant at, double ms) {
-    return new NodeSample(node, at, true, 0L, 0.0, ms, null, ms / 2);
+    return new NodeSample(node, at, true, 0L, 0.0, ms, null, ms / 2, null);
   }
 
   private static Band flat(double value) {

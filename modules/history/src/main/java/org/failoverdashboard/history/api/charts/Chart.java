@@ -2,6 +2,7 @@ package org.failoverdashboard.history.api.charts;
 
 import java.time.Instant;
 import java.util.List;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public record Chart(
    *
    * @param at the start of the interval
    * @param availability the fraction of samples in which the node was usable
+   * @param lagStages the lag by stage when the lag was highest; null unless requested and recorded
    */
   public record Point(
       Instant at,
@@ -35,7 +37,8 @@ public record Chart(
       @Nullable Band lagBytes,
       @Nullable Band lagMs,
       @Nullable Band latencyMs,
-      @Nullable Band walRate) {}
+      @Nullable Band walRate,
+      @Nullable LagStages lagStages) {}
 
   /**
    * Statistics of one metric in an interval. Minimum and maximum are exact.

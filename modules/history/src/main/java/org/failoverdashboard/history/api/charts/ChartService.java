@@ -24,6 +24,10 @@ public interface ChartService {
    */
   Chart chart(NodeId node, @Nullable String observer, Instant from, Instant to, int points);
 
+  /** Returns a {@link #chart} with the lag by stage, which costs one more row read per point. */
+  Chart chartWithStages(
+      NodeId node, @Nullable String observer, Instant from, Instant to, int points);
+
   /**
    * A node's normal latency at one hour of the day: the median of the p95 values of seven days.
    *

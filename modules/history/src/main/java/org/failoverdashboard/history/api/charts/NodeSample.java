@@ -2,6 +2,7 @@ package org.failoverdashboard.history.api.charts;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param latencyMs probe round-trip time
  * @param walRate WAL bytes per second since the previous sample
  * @param commitMs commit latency of the last write probe; only for a primary
+ * @param lagStages the lag by stage; only for a standby
  */
 public record NodeSample(
     NodeId node,
@@ -24,8 +26,9 @@ public record NodeSample(
     @Nullable Double lagMs,
     @Nullable Double latencyMs,
     @Nullable Double walRate,
-    @Nullable Double commitMs) {
-  /** Creates a sample without commit latency. */
+    @Nullable Double commitMs,
+    @Nullable LagStages lagStages) {
+  /** Creates a sample without commit latency and lag stages. */
   public NodeSample(
       NodeId node,
       Instant at,
@@ -34,7 +37,7 @@ public record NodeSample(
       @Nullable Double lagMs,
       @Nullable Double latencyMs,
       @Nullable Double walRate) {
-    this(node, at, available, lagBytes, lagMs, latencyMs, walRate, null);
+    this(node, at, available, lagBytes, lagMs, latencyMs, walRate, null, null);
   }
 
   public NodeSample {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.SampleResolution;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ public final class ChartBuckets {
     private final List<BandSum> bands;
     private long samples;
     private long available;
+    private double peakLagBytes = -1;
+    private @Nullable LagStages peakStages;
 
     private Step(boolean exact) {
       this.bands = Stream.generate(() -> new BandSum(exact)).limit(4).toList();
@@ -71,6 +74,14 @@ public final class ChartBuckets {
       return bands.get(metric);
     }
 
+    /** Keeps the stages of the highest lag. Maxima of single stages would count WAL repeatedly. */
+    public void addStages(double lagBytes, LagStages stages) {
+      if (lagBytes > peakLagBytes) {
+        peakLagBytes = lagBytes;
+        peakStages = stages;
+      }
+    }
+
     private Point point(Instant at) {
       return new Point(
           at,
@@ -79,7 +90,8 @@ public final class ChartBuckets {
           bands.get(0).band(),
           bands.get(1).band(),
           bands.get(2).band(),
-          bands.get(3).band());
+          bands.get(3).band(),
+          peakStages);
     }
   }
 

@@ -60,7 +60,8 @@ public final class NodeSampler {
         available ? ms(node.lagTime()) : null,
         available ? ms(node.roundTrip()) : null,
         walRate(node, nanos),
-        available ? ms(commit) : null);
+        available ? ms(commit) : null,
+        available ? node.lagStages() : null);
   }
 
   private static boolean wasObserved(NodeView node) {

@@ -14,13 +14,15 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.domain.charts.ChartBuckets;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 
 /**
  * Reads one time series, filling its recent end from progressively finer resolutions. Each
  * resolution has its own statement, so that PostgreSQL can prune partitions and reads only the
  * missing range.
  */
-public record ChartQuery(Connection connection, int series, Instant to, Duration step) {
+public record ChartQuery(
+    Connection connection, int series, Instant to, Duration step, boolean withStages) {
   private static final List<String> METRICS =
       List.of("lag_bytes", "lag_ms", "latency_ms", "wal_rate");
 
@@ -37,11 +39,25 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
                   .formatted(metric))
           + " from %s where series = ? and at >= ? and at < ? group by 1";
 
+  /** The stages are in no index, so only the row with each step's highest lag is fetched. */
+  private static final String STAGES =
+      """
+      select peak.at, peak.lag, lag_send, lag_write, lag_flush, lag_replay
+        from (select distinct on (1) date_bin(?, at, ?), series, at, %2$s as lag
+                from %1$s where series = ? and at >= ? and at < ? and %2$s is not null
+               order by 1, lag desc, at desc) peak,
+             lateral (select * from %1$s where series = peak.series and at = peak.at limit 1) stages
+       where lag_send is not null\
+      """;
+
   /** Puts what there is from the steps' beginning on into them. */
   void read(SampleResolution level, ChartBuckets steps) throws SQLException {
     Instant begin = steps.from();
     for (SampleResolution each : level.andFiner()) {
       if (begin.isBefore(to)) {
+        if (withStages) {
+          stages(each, begin, steps);
+        }
         begin = each == SampleResolution.RAW ? raw(begin, steps) : sums(each, begin, steps);
       }
     }
@@ -76,10 +92,7 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
       throws SQLException {
     Instant end = begin;
     try (PreparedStatement statement = connection.prepareStatement(sqlOfSums(level))) {
-      statement.setObject(1, step.toMillis() + " ms", Types.OTHER);
-      statement.setObject(2, SamplePartitions.utc(steps.from()));
-      long width = level.width().toMillis();
-      bind(statement, 3, Instant.ofEpochMilli(begin.toEpochMilli() / width * width));
+      bindSteps(statement, level, begin, steps);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           Instant after = at(rows, 2).plus(level.width());
@@ -107,6 +120,36 @@ public record ChartQuery(Connection connection, int series, Instant to, Duration
       }
       column += 5;
     }
+  }
+
+  private void stages(SampleResolution level, Instant begin, ChartBuckets steps)
+      throws SQLException {
+    String lag = level == SampleResolution.RAW ? "lag_bytes" : "lag_bytes_max";
+    try (PreparedStatement statement =
+        connection.prepareStatement(STAGES.formatted(level.table(), lag))) {
+      bindSteps(statement, level, begin, steps);
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          LagStages stages =
+              new LagStages(
+                  (long) rows.getFloat(3),
+                  (long) rows.getFloat(4),
+                  (long) rows.getFloat(5),
+                  (long) rows.getFloat(6));
+          steps.at(at(rows, 1)).addStages(rows.getDouble(2), stages);
+        }
+      }
+    }
+  }
+
+  private void bindSteps(
+      PreparedStatement statement, SampleResolution level, Instant begin, ChartBuckets steps)
+      throws SQLException {
+    statement.setObject(1, step.toMillis() + " ms", Types.OTHER);
+    statement.setObject(2, SamplePartitions.utc(steps.from()));
+    long width = level.width().toMillis();
+    Instant rollupStart = Instant.ofEpochMilli(begin.toEpochMilli() / width * width);
+    bind(statement, 3, level == SampleResolution.RAW ? begin : rollupStart);
   }
 
   private void bind(PreparedStatement statement, int first, Instant begin) throws SQLException {

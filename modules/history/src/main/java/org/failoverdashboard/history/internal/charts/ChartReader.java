@@ -18,7 +18,6 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Chart;
-import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.ChartService.LagOnset;
@@ -68,6 +67,22 @@ public final class ChartReader implements ChartService {
 
   @Override
   public Chart chart(NodeId node, @Nullable String wanted, Instant from, Instant to, int points) {
+    return read(node, wanted, from, to, points, false);
+  }
+
+  @Override
+  public Chart chartWithStages(
+      NodeId node, @Nullable String wanted, Instant from, Instant to, int points) {
+    return read(node, wanted, from, to, points, true);
+  }
+
+  private Chart read(
+      NodeId node,
+      @Nullable String wanted,
+      Instant from,
+      Instant to,
+      int points,
+      boolean withStages) {
     if (!from.isBefore(to) || points < 1 || points > MAX_POINTS) {
       throw new IllegalArgumentException(
           "Invalid chart request for " + points + " points: " + from + " " + to);
@@ -80,12 +95,12 @@ public final class ChartReader implements ChartService {
               .orElse(retentionPolicy)
               .resolutionFor(from, to, points, time.now());
       Duration step = step(from, to, points, level);
-      List<Point> found =
-          series.isEmpty()
-              ? List.of()
-              : points(connection, series.get().id(), level, from, to, step);
+      ChartBuckets steps = new ChartBuckets(from, step, level);
+      if (series.isPresent()) {
+        new ChartQuery(connection, series.get().id(), to, step, withStages).read(level, steps);
+      }
       String sampledBy = series.map(Series::observer).orElse(null);
-      return new Chart(node, sampledBy, level, from, to, step.toMillis(), found);
+      return new Chart(node, sampledBy, level, from, to, step.toMillis(), steps.points());
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -186,18 +201,5 @@ public final class ChartReader implements ChartService {
             wanted,
             wanted,
             observer));
-  }
-
-  private static List<Point> points(
-      Connection connection,
-      int series,
-      SampleResolution level,
-      Instant from,
-      Instant to,
-      Duration step)
-      throws SQLException {
-    ChartBuckets steps = new ChartBuckets(from, step, level);
-    new ChartQuery(connection, series, to, step).read(level, steps);
-    return steps.points();
   }
 }

@@ -11,8 +11,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes samples in a fixed-length binary format. The format omits commit latency, to stay
- * compatible with earlier releases.
+ * Encodes samples in a fixed-length binary format. The format omits commit latency and lag stages,
+ * to stay compatible with earlier releases.
  */
 public final class SampleCodec {
   /** A node's id, a time, four values and what is known. */

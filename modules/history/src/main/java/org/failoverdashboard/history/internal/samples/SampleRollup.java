@@ -24,8 +24,13 @@ public final class SampleRollup {
   /** Samples of a bucket may come so much later than its end, by the server's clock. */
   private static final String GRACE = "15 seconds";
 
+  /** Arrays compare element by element, so this finds the sample with the highest lag. */
+  private static final String PEAK =
+      "(max(array[lag_bytes, lag_send, lag_write, lag_flush, lag_replay])"
+          + " filter (where lag_send is not null))";
+
   private static final String SUMS =
-      "samples, available, commit_ms_p95, "
+      "samples, available, commit_ms_p95, lag_send, lag_write, lag_flush, lag_replay, "
           + each("%1$s_n, %1$s_min, %1$s_max, %1$s_mean, %1$s_p50, %1$s_p95, %1$s_p99");
 
   private static final String SUM =
@@ -35,6 +40,7 @@ public final class SampleRollup {
           ) select ?::timestamptz, series, count(*), count(*) filter (where available),
           percentile_cont(0.95) within group (order by commit_ms),\
           """
+          + "%1$s[2], %1$s[3], %1$s[4], %1$s[5], ".formatted(PEAK)
           + each(
               """
               count(%1$s), min(%1$s), max(%1$s), avg(%1$s),
@@ -46,6 +52,7 @@ public final class SampleRollup {
           + " on conflict (series, at) do update set ("
           + SUMS
           + ") = row (excluded.samples, excluded.available, excluded.commit_ms_p95, "
+          + "excluded.lag_send, excluded.lag_write, excluded.lag_flush, excluded.lag_replay, "
           + each(
               """
               excluded.%1$s_n, excluded.%1$s_min, excluded.%1$s_max, excluded.%1$s_mean,

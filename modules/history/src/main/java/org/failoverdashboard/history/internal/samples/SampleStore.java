@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.internal.events.EventAppender;
+import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -137,7 +138,8 @@ public final class SampleStore {
   /** Samples as lines of COPY's text format (PostgreSQL manual, COPY). */
   private static final class SampleCopy {
     static final String COLUMNS =
-        "at, lag_bytes, wal_rate, series, lag_ms, latency_ms, commit_ms, available";
+        "at, lag_bytes, wal_rate, series, lag_ms, latency_ms, commit_ms,"
+            + " lag_send, lag_write, lag_flush, lag_replay, available";
 
     private static final String NULL = "\\N";
 
@@ -160,7 +162,19 @@ public final class SampleStore {
       lines.append(real(sample.lagMs())).append('\t');
       lines.append(real(sample.latencyMs())).append('\t');
       lines.append(real(sample.commitMs())).append('\t');
+      stages(lines, sample.lagStages());
       lines.append(sample.available() ? 't' : 'f').append('\n');
+    }
+
+    private static void stages(StringBuilder lines, @Nullable LagStages stages) {
+      if (stages == null) {
+        lines.repeat(NULL + '\t', 4);
+        return;
+      }
+      lines.append(stages.sendBytes()).append('\t');
+      lines.append(stages.writeBytes()).append('\t');
+      lines.append(stages.flushBytes()).append('\t');
+      lines.append(stages.replayBytes()).append('\t');
     }
 
     private static String orNull(@Nullable Object value) {

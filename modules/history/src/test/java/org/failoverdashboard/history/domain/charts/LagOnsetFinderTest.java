@@ -76,7 +76,7 @@ class LagOnsetFinderTest {
 
   private static Point point(Instant at, @Nullable Double delay) {
     Band band = delay == null ? null : new Band(0, delay, delay, delay);
-    return new Point(at, 60, 1, null, band, null, null);
+    return new Point(at, 60, 1, null, band, null, null, null);
   }
 
   private void minutes(int from, int to, @Nullable Double delay) {
