@@ -44,6 +44,37 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
+  void listAndShowExplainLag() {
+    String cluster =
+        """
+        {'name':'billing','nodes':[{'name':'b','state':'LAGGING','lag_bytes':2048,'lag_ms':12000,
+         'lag_stages':{'send_bytes':0,'write_bytes':0,'flush_bytes':0,'replay_bytes':2048},
+         'lag_analysis':{'label':'Blocking session','summary':'PID 42 (user a\\nb).','forecast':'Not catching up.','remedy':'End it.'}}]}
+        """;
+    respond("/status", "200 {'clusters':[" + cluster + "]}");
+    respond("/readiness", "200 {'items':[]}");
+    respond("/clusters/billing/status", "200 " + cluster);
+    respond("/clusters/billing/readiness", "200 {'wal_removal':[{'summary':'In 5 min.'}]}");
+
+    run(0, "list");
+    assertThat(out)
+        .endsWith(
+            "billing: b is 12.0 s (2.0 KiB) behind. Cause: Blocking session. Not catching up.\n");
+    run(0, "show billing");
+    assertThat(out)
+        .contains(
+            """
+            Lag:       b is 12.0 s (2.0 KiB) behind.
+            Cause:     Blocking session. PID 42 (user a b).
+            Stages:    send 0 B, write 0 B, flush 0 B, replay 2.0 KiB
+            Forecast:  Not catching up.
+            Remedy:    End it.
+
+            WAL removal: In 5 min.
+            """);
+  }
+
+  @Test
   void showIncludesARunningOrFailedJob() {
     respond("/clusters/billing/status", "200 " + CLUSTER);
     String jobs =

@@ -99,6 +99,11 @@ final class ListCommand extends ViewCommand {
               : label(cluster, "verdict/state") + ReadinessCommand.qualifier(cluster));
     }
     StringBuilder output = new StringBuilder(table.orElse("No clusters found."));
+    for (JsonNode cluster : view.path("clusters")) {
+      cluster
+          .path("nodes")
+          .forEach(node -> output.append(line(text(cluster, "name") + ": ", LagView.brief(node))));
+    }
     view.path("degraded").forEach(part -> output.append(line("Warning: ", text(part, "reason"))));
     return output.toString();
   }

@@ -107,6 +107,7 @@ final class ReadinessCommand extends ViewCommand {
 
   static String describeCluster(JsonNode view) {
     StringBuilder output = new StringBuilder(summary(List.of(view)) + coverage(view));
+    output.append(line("", LagView.walRemoval(view)));
     for (JsonNode finding : view.path("findings")) {
       output
           .append(

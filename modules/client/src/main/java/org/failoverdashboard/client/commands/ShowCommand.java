@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "show",
-    description = "Show a cluster's nodes, running job, versions and pending restarts.")
+    description = "Show a cluster's nodes, lag causes, running job, versions and pending restarts.")
 final class ShowCommand extends ViewCommand {
   @Parameters(paramLabel = "CLUSTER", description = "The cluster's name.")
   String cluster = "";
@@ -43,7 +43,8 @@ final class ShowCommand extends ViewCommand {
             return JsonTrees.object();
           }
         };
-    ReadinessCommand.withVerdict(view, details.apply(path + "/readiness"));
+    JsonNode readiness = details.apply(path + "/readiness");
+    ReadinessCommand.withVerdict(view, readiness).set("wal_removal", readiness.get("wal_removal"));
     addToNodes(view, details.apply(path).path("nodes"), "name", List.of("host", "port"));
     addToNodes(
         view,
@@ -145,6 +146,8 @@ final class ShowCommand extends ViewCommand {
     if (view.hasNonNull("job")) {
       addJob(summary, view.path("job"));
     }
-    return summary + "\n\n" + nodes + line("", notes.toString());
+    StringBuilder output = new StringBuilder(summary + "\n\n" + nodes + line("", notes.toString()));
+    view.path("nodes").forEach(node -> output.append(line("\n", LagView.details(node))));
+    return output + line("", LagView.walRemoval(view));
   }
 }
