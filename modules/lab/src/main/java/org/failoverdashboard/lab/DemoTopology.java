@@ -7,11 +7,13 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /** Defines the two clusters and six regions of the demo. */
@@ -21,6 +23,9 @@ public final class DemoTopology {
 
   /** What the asynchronous cluster may lose in a failover. */
   public static final long CATALOG_MAX_LOSS_BYTES = 16L << 20;
+
+  /** A lab can inject at most 3 s of lag, which is below the default warning. */
+  public static final long LAG_WARNING_MS = 1_000;
 
   private static final ObjectMapper YAML =
       YAMLMapper.builder()
@@ -66,6 +71,22 @@ public final class DemoTopology {
   public static InventoryForm inventory(List<LabCluster> clusters) {
     List<RegionForm> regions = REGIONS.stream().filter(region -> isUsed(region, clusters)).toList();
     return new InventoryForm(regions, clusters.stream().map(DemoTopology::cluster).toList());
+  }
+
+  /** Lowers the lag warning of an {@link #inventory}, so that a simulated lag exceeds it. */
+  public static InventoryForm withLagWarning(InventoryForm inventory) {
+    return new InventoryForm(
+        inventory.regions(),
+        Objects.requireNonNull(inventory.clusters()).stream()
+            .map(cluster ->
+                new ClusterForm(
+                    cluster.name(),
+                    Objects.requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)
+                        .with(PolicyField.LAG_WARNING_MS, LAG_WARNING_MS),
+                    cluster.paused(),
+                    cluster.tags(),
+                    cluster.nodes()))
+            .toList());
   }
 
   /** The inventory as the YAML document that Failover Dashboard imports. */

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
@@ -83,7 +82,8 @@ final class DemoCommand implements LauncherCommand {
     }
     demo.lab().startWriters(WRITE_EVERY, WRITER_TIMEOUT);
     console.step("Starting Failover Dashboard in Open Liberty", demo::awaitReady);
-    console.step("Registering the clusters", () -> demo.importInventory(UnaryOperator.identity()));
+    console.step(
+        "Registering the clusters", () -> demo.importInventory(DemoTopology::withLagWarning));
     console.step("Waiting for all standbys to stream", demo::awaitHealthy);
   }
 

@@ -109,6 +109,7 @@ public final class SimulationOverlay {
       @Nullable Duration lagTime,
       Simulation simulation) {
     SimulatedFault fault = simulation.fault();
+    boolean streams = state == node.state() || state == NodeState.LAGGING;
     return new NodeView(
         node.id(),
         node.name(),
@@ -125,6 +126,8 @@ public final class SimulationOverlay {
         node.roundTrip(),
         node.lastAnswerAt(),
         node.since(),
-        fault);
+        fault,
+        streams ? node.lagAnalysis() : null,
+        node.walBytesPerSecond());
   }
 }

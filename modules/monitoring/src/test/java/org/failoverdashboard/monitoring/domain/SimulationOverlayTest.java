@@ -13,6 +13,9 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LagAnalysis;
+import org.failoverdashboard.monitoring.api.views.LagCause;
+import org.failoverdashboard.monitoring.api.views.LagForecast;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -25,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SimulationOverlayTest {
   private static final Instant START = Instant.parse("2026-11-24T03:00:00Z");
 
-  private final ClusterView orders =
+  private ClusterView orders =
       new ClusterView(
           new ClusterId(new UUID(2, 0)),
           "orders",
@@ -68,6 +71,19 @@ class SimulationOverlayTest {
     assertThat(shown.simulated()).isEqualTo(fault);
     assertThat(shown.state()).isEqualTo(NodeState.STREAMING);
     assertThat(shown.lagTime()).isEqualTo(Duration.ofMillis(40));
+  }
+
+  @Test
+  void keepsTheLagAnalysisUnlessTheNodeIsShownAsFailed() {
+    LagAnalysis analysis = new LagAnalysis(LagCause.NETWORK, "", List.of(), LagForecast.UNKNOWN);
+    orders = orders.with(List.of(at(orders, 1), at(orders, 2).withTrends(analysis, null)));
+
+    assertThat(at(over(SimulatedFault.LAG, new Place("orders", "n2", null, true)), 2).lagAnalysis())
+        .isEqualTo(analysis);
+    assertThat(
+            at(over(SimulatedFault.OUTAGE, new Place("orders", "n2", null, false)), 2)
+                .lagAnalysis())
+        .isNull();
   }
 
   @Test
