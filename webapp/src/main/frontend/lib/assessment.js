@@ -10,6 +10,7 @@ export class Assessment {
   #changed;
   #clock;
   #state = null;
+  #summary = null;
   #request = null;
   #result = { item: null, error: null, at: 0 };
 
@@ -24,13 +25,17 @@ export class Assessment {
   }
 
   /** Returns { item, error, ageMs } and refreshes if due. An item for an earlier cluster state is never returned. */
-  current({ term, paused, diagnosis }, frozen = false) {
+  current({ term, paused, diagnosis, readiness }, frozen = false) {
     const state = `${term} ${paused} ${diagnosis.kind}`;
+    // The checks run again just after a role change, and the pushed summary announces their result.
+    const summary = `${readiness?.now} ${readiness?.needs_somebody}`;
+    const rechecked = summary !== this.#summary;
+    this.#summary = summary;
     if (state !== this.#state) {
       this.#state = state;
       this.#result = { item: null, error: null, at: 0 };
       this.#refresh();
-    } else if (!frozen && this.#isDue()) this.#refresh();
+    } else if (!frozen && (rechecked || this.#isDue())) this.#refresh();
     const { item, error, at } = this.#result;
     return { item, error, ageMs: frozen ? 0 : this.#clock() - at };
   }

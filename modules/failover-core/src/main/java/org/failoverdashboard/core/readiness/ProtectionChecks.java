@@ -174,9 +174,8 @@ final class ProtectionChecks {
               facts -> outdatedList(facts).filter(_ -> !areTooFew(facts)),
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
                   + " be refused because data loss cannot be ruled out.",
-              "Enable synchronous replication again to update every server: on the"
-                  + " cluster's inventory page, or with ./failover add {value} --lose-nothing"
-                  + " on.",
+              "Update every server under Synchronous replication on the cluster's inventory page,"
+                  + " or with ./failover add {value} --lose-nothing on.",
               null),
           new ReadinessCheck(
               "too-few-nodes",
@@ -187,8 +186,8 @@ final class ProtectionChecks {
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
                   + " be refused because data loss cannot be ruled out, and writes block"
                   + " while no standby is available.",
-              "Enable synchronous replication again and choose on_no_standby. Or restore the"
-                  + " previous settings on the cluster's inventory page, or with ./failover"
+              "Under Synchronous replication on the cluster's inventory page, choose what happens"
+                  + " without a standby (on_no_standby). Or restore the previous settings there, or with ./failover"
                   + " add {value} --lose-nothing off. To clear a manually set list, run ALTER"
                   + " SYSTEM RESET synchronous_standby_names on every server, primary first.",
               null),

@@ -50,6 +50,10 @@ public final class VerdictRules {
     boolean refused =
         predicted.bestCandidate().isEmpty()
             || (predicted.outcome() != DecisionOutcome.FAIL_OVER && delay.isEmpty());
+    if (blocker.isPresent() && predatesRoleChange(readiness, now)) {
+      return new FailoverVerdict(
+          FailoverState.CHECKING, "The readiness checks have not run since the primary changed.");
+    }
     // A finding about the time after a failover must not hide that none would start.
     if (blocker.isPresent()
         && (!refused || readiness.blockers().getFirst().severity().forbidsFailover())) {
@@ -68,6 +72,14 @@ public final class VerdictRules {
                 : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
             .formatted(predicted.bestCandidate().orElseThrow().node().name()),
         delayMs(now, predicted, delay.orElse(Duration.ZERO)));
+  }
+
+  private static boolean predatesRoleChange(Readiness readiness, DecisionSnapshot now) {
+    return readiness.primary() != null
+        && now.observations()
+            .primary()
+            .filter(primary -> !primary.node().name().equals(readiness.primary()))
+            .isPresent();
   }
 
   private static boolean survivesHostLoss(DecisionSnapshot now, Decision predicted) {

@@ -62,6 +62,15 @@ class VerdictRulesTest {
   }
 
   @Test
+  void blockerFoundUnderTheFormerPrimaryIsNotReported() {
+    Readiness checks = new Answers(TestCluster.healthy()).lacks("promote").readiness();
+    Readiness earlier =
+        new Readiness(checks.askedAt(), checks.askedNanos(), "beta", false, checks.findings());
+
+    assertThat(verdict(TestCluster.healthy(), earlier).state()).isEqualTo(FailoverState.CHECKING);
+  }
+
+  @Test
   void lostPrimaryIsNeverReady() {
     assertThat(verdict(TestCluster.dead()).state()).isEqualTo(FailoverState.IN_PROGRESS);
     assertThat(verdict(TestCluster.dead().paused()).state())
