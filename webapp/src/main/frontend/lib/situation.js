@@ -4,6 +4,7 @@
 import { firstDeed } from "./deeds.js";
 import { bytes } from "./format.js";
 import { isOpen } from "./incidents.js";
+import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
 import { clusterLook, diagnosisLook, nodeLook } from "./words.js";
 
@@ -12,6 +13,7 @@ const URGENT = {
   "rejoin-failed": "Rejoin failed",
   "standby-diverged": "Standby diverged",
   "wal-gone": "Standby lacks WAL",
+  "logical-consumers-blocked": "Logical consumers blocked",
   "host-access": "Host check failed",
   "host-script": "Host check failed",
   "host-sudo": "Host check failed",
@@ -31,6 +33,7 @@ const DIALOGS = {
 /** Findings that are fixed in the inventory. */
 const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
 const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
+const SHOW_REPLICATION = { tab: "replication", word: "Show replication" };
 
 export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
 
@@ -47,7 +50,7 @@ export function needingAttention(clusters, incidents) {
   const [open, lossy] = [namesWith(isOpen), namesWith((incident) => incident.loss_unreviewed)];
   const rank = (cluster) => (clusterLook(cluster).tone === "failed" ? 0 : lossy.has(cluster.name) ? 1 : 2);
   return clusters
-    .filter((cluster) => clusterLook(cluster).tone !== "good" || open.has(cluster.name) || (cluster.readiness?.needs_somebody && !cluster.readiness.watched_only))
+    .filter((cluster) => clusterLook(cluster).tone !== "good" || open.has(cluster.name) || cluster.nodes.some(lagNeedsAttention) || (cluster.readiness?.needs_somebody && !cluster.readiness.watched_only))
     .sort((a, b) => rank(a) - rank(b));
 }
 
@@ -55,23 +58,27 @@ export function needingAttention(clusters, incidents) {
  * Returns a cluster's problems, most urgent first. The first one's advice and action are the recommendation.
  * @param item the readiness response, or null while it loads
  * @param jobs the latest maintenance job of each kind
- * @returns [{ key, look, cause, advice, action }]; look and cause are absent if the verdict already states them
+ * @returns [{ key, look, cause, forecast, advice, statement, node, action }]; look and cause are absent if the verdict already states them
  */
 export function problemsOf(cluster, item, incidents, jobs = []) {
   const urgent = item?.findings.filter(({ check }) => Object.hasOwn(URGENT, check)) ?? [];
   const currentOutage = outage(cluster, item);
   const explained = new Set([...urgent.map(({ node }) => node), currentOutage && cluster.primary]);
   const unhealthy = cluster.nodes.filter((node) => !["good", "primary"].includes(nodeLook(node.state).tone));
+  const lagging = cluster.nodes.filter((node) => node.lag_analysis && !maintained(node));
   const losses = incidents.filter((incident) => incident.cluster === cluster.name && incident.loss_unreviewed);
+  const withWalRemoval = (problem) => ({ ...problem, forecast: [problem.forecast, walRemovalOf(item, problem.node)?.summary].filter(Boolean).join(" ") });
   return [
     currentOutage,
     ...urgent.map((finding) => fromFinding(finding, URGENT[finding.check])),
     ...jobs.filter(({ state, ended_at: ended }) => !ended || state === "FAILED").map(fromJob),
     cluster.paused && { key: "paused", advice: "Resume automatic actions when your work is done.", action: firstDeed(cluster) },
-    ...unhealthy.filter(({ name }) => !explained.has(name)).map(fromNode),
+    ...unhealthy.filter((node) => !explained.has(node.name) && !lagging.includes(node)).map(fromNode).map(withWalRemoval),
+    ...lagging.filter(lagNeedsAttention).map(fromLag).map(withWalRemoval),
     item?.verdict.state === "NOT_READY" && notReady(item, unhealthy),
     losses.length > 0 && dataLoss(losses),
     item?.verdict.state === "READY" && urgent.length === 0 && caveat(item),
+    ...lagging.filter((node) => !lagNeedsAttention(node)).map(fromLag).map(withWalRemoval),
   ].filter(Boolean);
 }
 
@@ -93,12 +100,14 @@ function outage(cluster, item) {
 }
 
 function fromFinding(finding, word) {
-  const { check, node, consequence, remedy } = finding;
+  const { check, node, consequence, remedy, statement } = finding;
   return {
     key: `${check} ${node}`,
     look: { word, icon: "warning", tone: "warning" },
     cause: node && !consequence.includes(node) ? `${node}: ${consequence}` : consequence,
     advice: remedy,
+    statement,
+    node,
     action: fixFor(finding) ?? SHOW_CHECKS,
   };
 }
@@ -115,10 +124,24 @@ function fromJob({ id, kind, state, detail, steps }) {
 
 function fromNode(node) {
   const { name, state, detail } = node;
-  const problem = { key: `node ${name}`, look: nodeLook(state), cause: detail ? `${name}: ${detail}` : name };
+  const problem = { key: `node ${name}`, node: name, look: nodeLook(state), cause: detail ? `${name}: ${detail}` : name };
   if (maintained(node)) return { ...problem, advice: "End the maintenance when your work is done.", action: { does: "maintenance", node: name, word: "End maintenance …" } };
   const advice = { DOWN: `Check the host of ${name}, and start PostgreSQL.`, FENCED: `${name} must rejoin as a standby.` }[state] ?? `Check the server log of ${name}.`;
-  return { ...problem, advice, action: { tab: "replication", word: "Show replication" } };
+  return { ...problem, advice, action: SHOW_REPLICATION };
+}
+
+function fromLag(node) {
+  const { name, lag_analysis: analysis } = node;
+  return {
+    key: `lag ${name}`,
+    look: lagLook(analysis),
+    cause: `${lagAmount(node)} ${analysis.summary}`,
+    forecast: analysis.forecast,
+    advice: analysis.remedy,
+    statement: lagStatement(analysis),
+    node: name,
+    action: SHOW_REPLICATION,
+  };
 }
 
 function notReady({ verdict, findings }, unhealthy) {

@@ -10,7 +10,7 @@ const INCIDENTS = 20;
 const told = ({ type }) => !type.startsWith("access.session.");
 
 /** Messages omit metrics that have no value. */
-const NO_NUMBERS = { position: null, replayed: null, sent: null, written: null, flushed: null, lag_bytes: null, lag_ms: null, round_trip_ms: null, last_answer_at: null };
+const NO_NUMBERS = { position: null, replayed: null, sent: null, written: null, flushed: null, lag_bytes: null, lag_ms: null, lag_stages: null, lag_analysis: null, wal_bytes_per_second: null, round_trip_ms: null, last_answer_at: null };
 const NOTHING_SEEN = { sees: [] };
 
 export const empty = () => ({

@@ -63,7 +63,7 @@ const TABS = {
     };
   },
 
-  replication: () => replicationTab(name, serverTime),
+  replication: () => replicationTab(name, serverTime, (cluster) => assessment.current(cluster, isFrozen()).item),
 
   readiness() {
     let rendered = null;

@@ -41,13 +41,16 @@ function row(cluster, item, incidents) {
   const [first, ...others] = problemsOf(cluster, item, incidents);
   const look = first?.look ?? (item ? verdictLook(item) : clusterLook(cluster));
   const loss = others.find(({ key }) => key === "data-loss");
+  const isLag = ({ key }) => key.startsWith("lag ");
+  const lag = first && !isLag(first) && others.find(isLag);
   return h(
     "li",
     { class: `edge-${look.tone}`, "data-key": cluster.name },
     h("a", { href: clusterPath(cluster.name) }, h("b", null, cluster.name)),
     badge(look),
     loss && badge(loss.look),
-    h("p", { class: "cause" }, ended(first?.cause ?? item?.verdict.reason ?? cluster.diagnosis.evidence)),
+    lag && badge(lag.look),
+    h("p", { class: "cause" }, ended(first?.cause ?? item?.verdict.reason ?? cluster.diagnosis.evidence), first?.forecast && [" ", h("b", null, first.forecast)]),
     first?.action && actionLink(cluster.name, first.action),
   );
 }

@@ -19,7 +19,7 @@ const AGAIN_MS = 15_000;
 /** Refresh interval for annotations while the live charts are shown. */
 const LIVE_AGAIN_MS = 60_000;
 /** Time span of the live charts. */
-const LIVE_MS = 600_000;
+export const LIVE_MS = 600_000;
 const DAY_S = 86_400;
 
 const greatest = (field) => (point) => point[field]?.max ?? null;
@@ -43,11 +43,14 @@ export class RangeCharts {
   #own;
   #live;
   #now;
+  #onRange;
   #range = null;
   #plots = [];
   #found = null;
   #names = [];
   #known = "";
+  /** The live state shows a new lag before the stored samples do. */
+  #anyLagging = false;
   #refused = null;
   #timer = null;
   #turn = 0;
@@ -58,12 +61,14 @@ export class RangeCharts {
    * @param options.live the live charts element, hidden for other ranges; without it the default range is one hour
    * @param options.now returns the end time of relative ranges
    * @param options.past whether this is a historical view
+   * @param options.onRange receives each selected range; null for the live charts
    */
-  constructor(holder, { own, live = null, now, past = false }) {
+  constructor(holder, { own, live = null, now, past = false, onRange = () => {} }) {
     this.#holder = holder;
     this.#own = own;
     this.#live = live;
     this.#now = now;
+    this.#onRange = onRange;
     this.past = past;
     on("click", "[data-range]", ({ dataset }) => this.#go(dataset.range === "live" ? null : named(dataset.range, now())), holder);
     on("click", "[data-move]", ({ dataset }) => this.#move(dataset.move), holder);
@@ -87,7 +92,9 @@ export class RangeCharts {
 
   /** Reloads if the displayed or comparable nodes changed. */
   draw(clusters) {
-    const known = JSON.stringify([this.#own(), clusters.map(({ name, nodes }) => [name, nodes.length])]);
+    const own = new Set(this.#own().map(({ cluster, node }) => `${cluster}/${node}`));
+    this.#anyLagging = clusters.some(({ name, nodes }) => nodes.some((node) => (node.state === "LAGGING" || node.lag_analysis) && own.has(`${name}/${node.name}`)));
+    const known = JSON.stringify([this.#own(), this.#anyLagging, clusters.map(({ name, nodes }) => [name, nodes.length])]);
     if (known === this.#known) return;
     this.#known = known;
     this.clusters = clusters;
@@ -100,6 +107,7 @@ export class RangeCharts {
 
   #read() {
     this.#range = asked(location.search, this.#now()) ?? (this.#live ? null : named("hour", this.#now()));
+    this.#onRange(this.#range);
     // Updates the controls without waiting for the samples.
     this.#draw();
     this.#load();
@@ -244,7 +252,7 @@ export class RangeCharts {
       "p",
       { class: "since-when", "data-key": "told" },
       late.map(({ node, since, at_least: atLeast, limit }) => h("span", { class: "doubt" }, h("b", null, node), ` has been lagging since ${atLeast ? "before " : ""}`, h("b", null, moment(since, now).slice(0, -3)), ` (${minutes(now - Date.parse(since))}), more than ${duration(limit)} behind. `)),
-      !this.past && late.length === 0 && "No standby is lagging. ",
+      !this.past && late.length === 0 && !this.#anyLagging && "No standby is lagging. ",
       worst && h("span", null, `The longest delay in this period was ${duration(worst.ms)}: ${worst.node}, ${moment(worst.at, now)}. `),
       left > 0 && `Nodes not shown: ${left}. `,
       charts.length > 0 && h("span", { class: "quiet" }, `Each point is the maximum over ${duration(charts[0].step_ms)}. Gaps mean no data.`),
@@ -292,12 +300,8 @@ export class RangeCharts {
   }
 
   #options({ value }, target) {
-    const options = drawn(value, this.#names, target);
+    const options = withTimeAxis(drawn(value, this.#names, target), () => this.#found);
     options.cursor.drag = { x: true, y: false, setScale: false };
-    options.scales.x = { range: () => [this.#found.from / 1000, this.#found.to / 1000] };
-    options.axes[0].values = (_, ticks, axis, space, step) => ticks.map((seconds) => label(seconds * 1000, step));
-    options.series[0].value = (_, seconds) => (seconds === null ? "–" : stamp(seconds * 1000));
-    if (setting("zone") === "utc") options.tzDate = (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC");
     options.hooks = {
       draw: [(plot) => this.#mark(plot)],
       setSelect: [(plot) => {
@@ -341,6 +345,18 @@ export class RangeCharts {
       if (target.clientWidth > 0 && target.clientWidth !== plot.width) plot.setSize({ width: target.clientWidth, height: HEIGHT });
     }
   }
+}
+
+/**
+ * Adds a time axis to uPlot options.
+ * @param period returns the current { from, to } in ms
+ */
+export function withTimeAxis(options, period) {
+  options.scales.x = { range: () => [period().from / 1000, period().to / 1000] };
+  options.axes[0].values = (_, ticks, axis, space, step) => ticks.map((seconds) => label(seconds * 1000, step));
+  options.series[0].value = (_, seconds) => (seconds === null ? "–" : stamp(seconds * 1000));
+  if (setting("zone") === "utc") options.tzDate = (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC");
+  return options;
 }
 
 const look = (kind) => MARKS[kind] ?? [kind, "idle"];

@@ -1,11 +1,12 @@
 // Readiness findings, with links and SQL to fix them.
 
-import { h, on } from "../lib/dom.js";
+import { h } from "../lib/dom.js";
 import { ended, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath } from "../lib/links.js";
 import { fixFor } from "../lib/situation.js";
 import { actionLink } from "./action-link.js";
+import { copyable } from "./statement.js";
 import { verdictLook } from "./verdict.js";
 
 const SEVERITY = {
@@ -51,7 +52,7 @@ const finding = ({ check, severity, node, consequence, remedy, statement }, help
     { "data-key": `${check} ${node ?? ""}`, "data-check": check },
     h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), consequence),
     h("p", { class: "quiet" }, remedy),
-    statement && h("div", { class: "statement" }, h("code", null, statement), h("button", { type: "button", class: "button", "data-do": "copy", title: node ? `To run on ${node}` : null }, "Copy")),
+    statement && copyable(statement, node),
     helps,
   );
 
@@ -69,13 +70,3 @@ export const fleet = ({ items, sentence }) => [
     ),
   ),
 ];
-
-on("click", "[data-do=copy]", async (button) => {
-  if (!navigator.clipboard) {
-    // Browsers give it to pages over TLS and from this machine alone.
-    getSelection().selectAllChildren(button.previousElementSibling);
-    return;
-  }
-  await navigator.clipboard.writeText(button.previousElementSibling.textContent);
-  button.textContent = "Copied";
-});

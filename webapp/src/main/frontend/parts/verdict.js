@@ -4,6 +4,7 @@ import { h } from "../lib/dom.js";
 import { duration, ended } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { actionLink } from "./action-link.js";
+import { copyable } from "./statement.js";
 
 const LOOKS = {
   CHECKING: { word: "Checking", icon: "unknown", tone: "unknown" },
@@ -45,13 +46,13 @@ export function verdict(cluster, item, ageMs, [first, ...others]) {
   const advice = first ? first.advice : item?.verdict.state === "READY" && "No action is needed.";
   const summary = item ? state(item, ageMs) : [];
   const recommendation = [
-    first && !item?.verdict.reason.includes(first.cause) && problem(first),
-    (advice || action) && h("div", { class: "next-step", "data-key": "next" }, action, advice && h("p", null, advice)),
+    first && (first.forecast || !item?.verdict.reason.includes(first.cause)) && problem(first),
+    (advice || action) && h("div", { class: "next-step", "data-key": "next" }, action, advice && h("p", null, advice), first?.statement && copyable(first.statement, first.node)),
   ];
   // A green verdict must not be the headline while data is lost or a job has failed.
   const problemLeads = item?.verdict.state === "READY" && first?.look?.tone === "failed";
   const isLoss = ({ key }) => key === "data-loss";
-  const rest = [...others.filter(isLoss).map((loss) => problem(loss, actionLink(cluster, loss.action, null))), ...others.filter((other) => !isLoss(other)).map((other) => problem(other))];
+  const rest = [...others.filter(isLoss).map((loss) => problem(loss, actionLink(cluster, loss.action, null))), ...others.filter((other) => !isLoss(other)).flatMap((other) => [problem(other), fix(other)])];
   return [...(problemLeads ? [...recommendation, ...summary] : [...summary, ...recommendation]), ...rest].filter(Boolean);
 }
 
@@ -64,4 +65,8 @@ function state(item, ageMs) {
   ];
 }
 
-const problem = ({ key, look, cause }, link) => look && h("p", { class: "cause", "data-key": key }, badge(look), " ", ended(cause), link && [" ", link]);
+const problem = ({ key, look, cause, forecast }, link) => look && h("p", { class: "cause", "data-key": key }, badge(look), " ", ended(cause), forecast && [" ", h("b", null, forecast)], link && [" ", link]);
+
+/** Collapsed, so that the page recommends one action at a time. */
+const fix = ({ key, advice, statement, node }) =>
+  statement && h("details", { class: "fix", "data-key": `fix ${key}` }, h("summary", null, "How to fix it"), h("p", { class: "quiet" }, advice), copyable(statement, node));

@@ -13,8 +13,8 @@ const HEALTHY = cluster("HEALTHY");
 const LOSS = { id: "1", cluster: "shop", loss_unreviewed: true, old_primary: "b", new_primary: "a", rpo_bytes: 2_048 };
 const JOB = { id: "2", kind: "RESTART", state: "RUNNING", detail: "Restarting b", steps: [{ state: "COMPLETED" }, {}, {}] };
 
-function render(subject, state, { ageMs = 0, findings = [], incidents = [], jobs = [] } = {}) {
-  const item = { verdict: { state, reason: "the primary was shut down", acts_in_ms: 30_000 }, findings };
+function render(subject, state, { ageMs = 0, findings = [], incidents = [], jobs = [], removal = [] } = {}) {
+  const item = { verdict: { state, reason: "the primary was shut down", acts_in_ms: 30_000 }, findings, wal_removal: removal };
   return drawn(verdict("shop", item, ageMs, problemsOf(subject, item, incidents, jobs)));
 }
 const links = (...args) => render(...args).with("href").map(({ text }) => text);
@@ -44,6 +44,36 @@ test("unreviewed data loss is the headline of a ready cluster, and follows an ou
   assert.match(render(HEALTHY, "READY", { incidents: [LOSS] }).text, /^Data lost.*at least 2/);
   assert.deepEqual(links(DOWN, "ACTION_REQUIRED", { incidents: [LOSS] }), ["Fail over …", "Review data loss"]);
   assert.deepEqual(needingAttention([HEALTHY, { ...HEALTHY, name: "other" }], [LOSS]), [HEALTHY]);
+});
+
+const BLOCKED = { cause: "BLOCKING_SESSION", label: "Blocking session", summary: "PID 42 blocks replay.", forecast: "Not catching up.", remedy: "End it.", blockers: [{ pid: 42 }] };
+const withLag = (analysis, ...others) => ({ ...HEALTHY, nodes: [...HEALTHY.nodes, { name: "b", state: "LAGGING", lag_ms: 12_000, lag_bytes: 2_048, lag_analysis: analysis }, { name: "c", state: "STREAMING" }, ...others] });
+
+test("a lagging standby shows its cause, forecast, remedy and SQL", () => {
+  assert.match(render(withLag(BLOCKED), "READY").text, /Lag: Blocking session b is 12 s \(2 kB\) behind. PID 42.*Not catching up.*End it.SELECT pg_terminate_backend\(42\);Copy$/);
+});
+
+test("a standby that is down comes before one that lags", () => {
+  assert.match(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY").text, /start PostgreSQL.*Lag: Blocking session.*How to fix it.*pg_terminate_backend/);
+});
+
+test("each standby shows its own time until WAL removal", () => {
+  const removal = [{ node: "b", summary: "b has 2 h." }, { node: "d", summary: "d has 5 min." }];
+  assert.match(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY", { removal }).text, /Down d. d has 5 min.*Not catching up. b has 2 h/);
+});
+
+test("lag needs attention unless replay is delayed on purpose", () => {
+  assert.deepEqual([BLOCKED, { ...BLOCKED, cause: "REPLAY_DELAYED" }].map((analysis) => needingAttention([withLag(analysis)], []).length), [1, 0]);
+});
+
+test("a changed readiness summary is fetched without waiting for the next poll", async () => {
+  const states = ["NOT_READY", "READY"];
+  const assessment = new Assessment(async () => ({ verdict: { state: states.shift() } }), () => {}, () => 0);
+  for (const now of [false, true]) {
+    assessment.current({ ...HEALTHY, readiness: { now } });
+    await setImmediate();
+  }
+  assert.equal(assessment.current({ ...HEALTHY, readiness: { now: true } }).item.verdict.state, "READY");
 });
 
 test("protection is green only if every check ran and passed", () => {

@@ -33,6 +33,7 @@ final class RangeChartsIT extends BrowserTestBase {
         .isVisible();
     assertThat(dashboardBrowser.find(".since-when"))
         .containsText("The longest delay in this period was");
+    assertThat(dashboardBrowser.find("#stage-charts .u-legend").first()).containsText("Replay");
     dashboardBrowser.inspectEverywhere("over-an-hour");
 
     Locator plot = dashboardBrowser.find(".range-charts .u-over").first();

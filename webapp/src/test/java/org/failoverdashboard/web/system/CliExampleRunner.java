@@ -22,12 +22,12 @@ import org.failoverdashboard.client.commands.ClientCommands;
 import org.failoverdashboard.common.time.SystemTime;
 
 /** Runs a client command from the manual against a server, and confirms its plan. */
-record CliExampleRunner(URI server, String apiKey) {
+public record CliExampleRunner(URI server, String apiKey) {
   private static final Set<String> COMMANDS =
       Cli.parser(ClientCommands.ALL).getSubcommands().keySet();
   private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|'[^']*'|\\S+");
 
-  record Result(int exitCode, String output) {}
+  public record Result(int exitCode, String output) {}
 
   /** Excludes setup, which would connect to the example's address. {@link SetupIT} runs it. */
   static boolean isExample(String line) {
@@ -37,7 +37,7 @@ record CliExampleRunner(URI server, String apiKey) {
   }
 
   /** Supports quotes, continuation lines, comments and output redirection. */
-  Result run(String example) throws IOException {
+  public Result run(String example) throws IOException {
     String[] parts = example.replace("\\\n", "").replaceFirst("(?s)( #|\n).*", "").split(" > ", 2);
     List<String> words =
         WORD.matcher(parts[0])

@@ -1,0 +1,127 @@
+package org.failoverdashboard.web.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.DemoTopology;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.web.system.AdminRestClient;
+import org.failoverdashboard.web.system.CliExampleRunner;
+import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the pages and the CLI explain real lag, with the demo's lag warning and load. */
+@Tag("slow")
+final class LagDisplayIT extends BrowserTestBase {
+  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
+
+  private final DashboardClient client = system.program().client();
+  private final String inventory = client.get("/api/v1/inventory").asText();
+  private final LabNode standby = RunningSystem.standbyOf(system.catalog());
+  private final LabWriter writer =
+      LabWriter.start(
+          system.catalog(), Duration.ofMillis(100), Duration.ofSeconds(2), system.time());
+
+  @BeforeEach
+  void lowerTheLagWarning() {
+    client.postYaml(
+        IMPORT,
+        inventory.replaceAll(
+            "lag_warning_ms: \\d+", "lag_warning_ms: " + DemoTopology.LAG_WARNING_MS));
+  }
+
+  @Override
+  void tidyUp() throws Exception {
+    writer.close();
+    client.send("DELETE", "/api/v1/simulations", "");
+    SqlClient.on(standby).execute("select pg_wal_replay_resume()");
+    client.postYaml(IMPORT, inventory);
+    system.program().awaitHealthy();
+  }
+
+  @Test
+  void simulatedLagShowsItsCauseAndForecast() throws Exception {
+    Instant start = system.time().now();
+    dashboardBrowser.signIn("/simulate?target=node:catalog/" + standby.name());
+    dashboardBrowser.field("duration_s").fill("300");
+    dashboardBrowser.field("reason").fill("see the cause of lag");
+    dashboardBrowser.field("start").click();
+    assertThat(dashboardBrowser.find("[data-simulation]")).hasCount(1);
+
+    dashboardBrowser.open("/clusters/catalog").awaitLive();
+    assertExplains("#verdict", "Lag: Network");
+    dashboardBrowser.screenshot("lag-summary");
+    dashboardBrowser.open("/").awaitLive();
+    assertExplains("#attention [data-key=catalog]", "Lag: Network");
+    dashboardBrowser.screenshot("lag-overview");
+    assertThat(cli("list")).contains("Cause: Network. Not catching up.");
+    assertThat(cli("show catalog"))
+        .containsSubsequence("Cause:", "Network", "Stages:", "Not catching up", "Remedy:");
+
+    String samples =
+        "/api/v1/clusters/catalog/nodes/%s/samples?stages=true&from=%s"
+            .formatted(standby.name(), start);
+    system.until(
+        "stored lag in the write stage",
+        () ->
+            client.get(samples).findValues("write_bytes").stream()
+                .anyMatch(bytes -> bytes.asLong() > 1_000));
+    dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
+    assertExplains("#lag", "Lag: Network");
+    assertThat(dashboardBrowser.find("#stage-charts [data-key='" + standby.name() + "'] canvas"))
+        .isVisible();
+    dashboardBrowser.inspectEverywhere("lag-replication");
+
+    dashboardBrowser.find("[data-do=stop-all]").click();
+    assertThat(dashboardBrowser.find("#lag")).isHidden();
+    assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void displayedStatementResumesPausedReplay() throws Exception {
+    SqlClient.on(standby).execute("select pg_wal_replay_pause()");
+    page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
+    dashboardBrowser.signIn("/clusters/catalog").awaitLive();
+    assertExplains("#verdict", "Lag: Paused replay");
+    dashboardBrowser.inspectEverywhere("lag-paused-summary");
+    dashboardBrowser.openTab("Replication");
+    assertExplains("#lag", "Lag: Paused replay");
+    dashboardBrowser.inspectEverywhere("lag-paused-replication");
+
+    SqlClient.on(standby).execute(dashboardBrowser.find("#lag .statement code").textContent());
+
+    assertThat(dashboardBrowser.find("#lag")).isHidden();
+  }
+
+  private void assertExplains(String selector, String cause) {
+    Locator element = dashboardBrowser.find(selector);
+    assertThat(element).containsText(cause);
+    assertThat(element).containsText("Not catching up");
+  }
+
+  private String cli(String arguments) throws IOException, InterruptedException {
+    JsonNode key =
+        client.send("POST", "/api/v1/keys", "{\"name\": \"lag\", \"grants\": [\"viewer\"]}").body();
+    try {
+      return new CliExampleRunner(system.program().program().uri(), key.path("secret").asText())
+          .run("./failover " + arguments)
+          .output();
+    } finally {
+      new AdminRestClient(system.program().program())
+          .delete("/keys/" + key.at("/key/id").asText(), "1");
+    }
+  }
+}
