@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -168,6 +169,20 @@ public interface NodeOperations {
 
   /** Restores the standby's {@code primary_conninfo}. */
   void reattach(Node standby, String upstream) throws NodeOperationException;
+
+  /**
+   * The transactions whose commit waits for a synchronous standby.
+   *
+   * @param position a WAL position that covers their commit records
+   */
+  record WaitingCommits(Set<String> transactionIds, Lsn position) {
+    public static final WaitingCommits NONE = new WaitingCommits(Set.of(), Lsn.ZERO);
+  }
+
+  /** Reads the primary's waiting commits without opening a connection. */
+  default WaitingCommits waitingCommits(Node primary) throws NodeOperationException {
+    return WaitingCommits.NONE;
+  }
 
   /** Confirms in the control database that a change may proceed. */
   @FunctionalInterface

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -24,6 +25,14 @@ final class StandbyAvailability {
   private record Progress(@Nullable Lsn confirmed, long atNanos, boolean caughtUp) {}
 
   private final Map<String, Progress> progress = new HashMap<>();
+  private final Predicate<ServerState> requiresReplay;
+
+  /**
+   * @param requiresReplay whether only replayed WAL counts as confirmed for that primary
+   */
+  StandbyAvailability(Predicate<ServerState> requiresReplay) {
+    this.requiresReplay = requiresReplay;
+  }
 
   /** Starts over, so that the standbys get time to reconnect after an outage of the primary. */
   void reset() {
@@ -78,9 +87,9 @@ final class StandbyAvailability {
    * With {@code remote_apply}, commits wait for replay. A standby reports the replay of records
    * other than commits late, so its own probe counts too.
    */
-  private static Lsn confirmedPosition(
+  private Lsn confirmedPosition(
       ServerState primary, ServerState.Sender sender, NodeObservations standby) {
-    if (!primary.synchronousCommit().equals("remote_apply")) {
+    if (!requiresReplay.test(primary)) {
       return sender.flushed();
     }
     Lsn replayed =

@@ -74,7 +74,10 @@ final class SynchronousStandbyManager {
 
   private final SupervisorContext context;
   private final PreflightChecks preflight;
-  private final StandbyAvailability availability = new StandbyAvailability();
+  private final StandbyAvailability availability =
+      new StandbyAvailability(primary -> primary.synchronousCommit().equals("remote_apply"));
+  private final StandbyAvailability replayAvailability = new StandbyAvailability(_ -> true);
+  private final ReplayWaitDetector replayWaits = new ReplayWaitDetector();
   private final Map<NodeId, Worker> workers = new HashMap<>();
   private volatile @Nullable Applied applied;
 
@@ -100,7 +103,7 @@ final class SynchronousStandbyManager {
     String current = state.synchronousStandbyNames();
     boolean manages = cluster.policy().managesSynchronousStandbys();
     if (!ManagedStandbyNames.isManaged(current) && !(manages && current.isBlank())) {
-      availability.reset();
+      resetAvailability();
       if (ManagedQuorumRules.recorded(cluster, state).isPresent()
           && !FencingStandbyNames.isFencingValue(current)) {
         start(
@@ -114,9 +117,12 @@ final class SynchronousStandbyManager {
       seen.others().forEach(standby -> prepareStandby(observed, standby, state, token));
     }
     Set<String> available =
-        availability.update(seen, state, Objects.requireNonNull(primary.latest()).atNanos());
+        availableStandbys(seen, state, Objects.requireNonNull(primary.latest()).atNanos());
     String target = ManagedQuorumRules.target(cluster, primary.node(), current, available);
     if (target.equals(current) && ManagedQuorumRules.isSettled(cluster, state)) {
+      if (replayWaits.needsSample(context.time().nanoTime())) {
+        start(observed, primary.node(), () -> sampleWaitingCommits(primary.node(), state));
+      }
       return false;
     }
     Applied last = applied;
@@ -142,7 +148,34 @@ final class SynchronousStandbyManager {
       }
     }
     workers.clear();
+    resetAvailability();
+  }
+
+  private void resetAvailability() {
     availability.reset();
+    replayAvailability.reset();
+    replayWaits.reset();
+  }
+
+  private Set<String> availableStandbys(
+      ClusterObservations observations, ServerState primary, long probedNanos) {
+    Set<String> confirming = availability.update(observations, primary, probedNanos);
+    Set<String> replaying = replayAvailability.update(observations, primary, probedNanos);
+    if (!observations.cluster().policy().continuesWithoutStandby()) {
+      replayWaits.reset();
+      return confirming;
+    }
+    return replayWaits.available(
+        confirming, replaying, SynchronousSetting.of(primary.synchronousStandbyNames()));
+  }
+
+  private void sampleWaitingCommits(Node primary, ServerState state) throws NodeOperationException {
+    Lsn flushed =
+        state.synchronousSenders().stream()
+            .map(ServerState.Sender::flushed)
+            .reduce(Lsn.ZERO, Lsn::max);
+    replayWaits.record(
+        context.servers().waitingCommits(primary), flushed, context.time().nanoTime());
   }
 
   private boolean mayChange(DecisionSnapshot snapshot) {

@@ -2,10 +2,14 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.Map;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +82,35 @@ class SelfHealingIT extends DedicatedLab {
     } finally {
       lab.execute(standby, "select pg_wal_replay_resume()");
       lab.execute(lab.primary(), limit + -1);
+    }
+    awaitProtection();
+  }
+
+  @Test
+  void dropsAPausedStandbyOnlyOnceASessionWaitsForItsReplay() throws Exception {
+    LabNode primary = lab.primary();
+    LabNode standby = lab.standbys().getFirst();
+    lab.execute(primary, "alter system set synchronous_commit = on", "select pg_reload_conf()");
+    lab.awaitWrite();
+    lab.awaitWrite();
+    lab.execute(standby, "select pg_wal_replay_pause()");
+    try (Connection session = primary.server().connect("postgres");
+        Statement statement = session.createStatement()) {
+      Eventually.keepsHolding(
+          "the standby stays listed",
+          POLICY.writeStallLimit().plusSeconds(3),
+          () -> !standbyNames().isEmpty());
+
+      statement.setQueryTimeout(30);
+      statement.execute("set synchronous_commit = remote_apply");
+      statement.execute("select pg_logical_emit_message(true, 'test', '')");
+
+      Eventually.keepsHolding(
+          "the primary commits alone", Duration.ofSeconds(2), () -> standbyNames().isEmpty());
+    } finally {
+      lab.execute(standby, "select pg_wal_replay_resume()");
+      lab.execute(
+          primary, "alter system set synchronous_commit = remote_apply", "select pg_reload_conf()");
     }
     awaitProtection();
   }

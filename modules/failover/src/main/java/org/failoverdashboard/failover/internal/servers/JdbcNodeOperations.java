@@ -5,12 +5,14 @@ import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -116,6 +118,14 @@ public final class JdbcNodeOperations implements NodeOperations {
              current_setting('recovery_min_apply_delay')
       """
           .formatted(ReplayProgress.STARTUP);
+
+  /** The aggregate makes the server read the position after the sessions. */
+  private static final String WAITING_COMMITS =
+      """
+      select coalesce(array_agg(backend_xid::text), '{}'), pg_current_wal_flush_lsn()::text
+      from pg_stat_activity
+      where wait_event_type = 'IPC' and wait_event = 'SyncRep' and backend_xid is not null
+      """;
 
   /** A reload reaches a session within milliseconds. */
   private static final Duration RELOAD = Duration.ofSeconds(2);
@@ -415,6 +425,21 @@ public final class JdbcNodeOperations implements NodeOperations {
     // Waiting commits can use up a primary's connections. A standby's control connection stays free
     // for a failover.
     return observed.inRecovery() ? sql.onNewConnection(node, write) : sql.on(node, write);
+  }
+
+  @Override
+  public WaitingCommits waitingCommits(Node primary) throws NodeOperationException {
+    return sql.on(
+        primary,
+        session -> {
+          try (Statement statement = session.createStatement();
+              ResultSet row = statement.executeQuery(WAITING_COMMITS)) {
+            row.next();
+            return new WaitingCommits(
+                Set.copyOf(List.of((String[]) row.getArray(1).getArray())),
+                Lsn.parse(row.getString(2)));
+          }
+        });
   }
 
   @Override

@@ -1,0 +1,68 @@
+package org.failoverdashboard.core.supervise;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.plan.NodeOperations.WaitingCommits;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects commits that wait for stalled replay because a role, database or session has set {@code
+ * remote_apply}. Another session's setting cannot be read, so the evidence is a commit that keeps
+ * waiting after a synchronous standby has flushed it. Without that evidence, a standby with stalled
+ * replay still protects commits and must stay listed.
+ */
+final class ReplayWaitDetector {
+  private static final long SAMPLE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private WaitingCommits sample = WaitingCommits.NONE;
+  private @Nullable Long sampledNanos;
+  private boolean flushed;
+  private boolean suspected;
+  private boolean confirmed;
+
+  synchronized void reset() {
+    sample = WaitingCommits.NONE;
+    flushed = false;
+    suspected = false;
+    confirmed = false;
+  }
+
+  /**
+   * Returns the standbys that can confirm the primary's commits. The evidence holds until replay
+   * resumes, because listing the standby again would block the next such commit.
+   */
+  synchronized Set<String> available(
+      Set<String> flushing, Set<String> replaying, SynchronousSetting listed) {
+    if (replaying.containsAll(flushing)) {
+      reset();
+    }
+    suspected =
+        flushing.stream().anyMatch(listed::counts) && replaying.stream().noneMatch(listed::counts);
+    return confirmed ? replaying : flushing;
+  }
+
+  synchronized boolean needsSample(long nowNanos) {
+    return suspected
+        && !confirmed
+        && (sampledNanos == null || nowNanos - sampledNanos >= SAMPLE_INTERVAL_NANOS);
+  }
+
+  /**
+   * Records the commits that wait now. A flushed commit gets one more interval to finish, because
+   * its backend may be slow to wake up.
+   *
+   * @param standbyFlushed the highest flush position of a synchronous standby
+   */
+  synchronized void record(WaitingCommits waiting, Lsn standbyFlushed, long nowNanos) {
+    sampledNanos = nowNanos;
+    if (Collections.disjoint(sample.transactionIds(), waiting.transactionIds())) {
+      sample = waiting;
+    } else if (flushed) {
+      confirmed = true;
+    }
+    flushed = standbyFlushed.compareTo(sample.position()) >= 0;
+  }
+}
