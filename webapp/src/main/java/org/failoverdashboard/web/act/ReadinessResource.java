@@ -18,9 +18,11 @@ import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.WalRemovalForecast;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.InstanceRegistry;
@@ -29,6 +31,7 @@ import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -49,6 +52,8 @@ public class ReadinessResource {
   @Inject private PredictionService predictionService;
   @Inject private IncidentService incidentService;
   @Inject private InstanceRegistry instances;
+  @Inject private LiveClusterViews live;
+  @Inject private Time time;
 
   /**
    * The readiness of one cluster.
@@ -64,6 +69,7 @@ public class ReadinessResource {
    * @param coverage the effect of each kind of failure; empty whenever there is no explanation
    * @param lastDrillAt the latest completed drill or switchover among the recent incidents; null in
    *     lists
+   * @param walRemoval when absent or lagging standbys can lose their WAL; empty in lists
    */
   public record ReadinessItem(
       String cluster,
@@ -76,13 +82,15 @@ public class ReadinessResource {
       @Nullable ExplanationItem explanation,
       List<Finding> unverified,
       List<FailureCoverage> coverage,
-      @Nullable Instant lastDrillAt) {
+      @Nullable Instant lastDrillAt,
+      List<WalRemovalForecast> walRemoval) {
     static ReadinessItem of(
         Cluster cluster,
         ClusterAssessment assessment,
         @Nullable ExplanationItem explanation,
         List<FailureCoverage> coverage,
-        List<Incident> incidents) {
+        List<Incident> incidents,
+        List<WalRemovalForecast> walRemoval) {
       Readiness checks = assessment.readiness();
       return new ReadinessItem(
           cluster.name(),
@@ -101,7 +109,8 @@ public class ReadinessResource {
               .filter(it -> it.state() == Incident.State.RESOLVED)
               .map(Incident::startedAt)
               .findFirst()
-              .orElse(null));
+              .orElse(null),
+          walRemoval);
     }
   }
 
@@ -151,14 +160,19 @@ public class ReadinessResource {
         incidentService.recent(ExplainResource.INCIDENTS).stream()
             .filter(it -> it.cluster().equals(name))
             .toList();
+    List<WalRemovalForecast> walRemoval =
+        live.cluster(name)
+            .map(view -> WalRemovalForecast.of(view, assessment.readiness(), time.now()))
+            .orElse(List.of());
     return predicted == null
-        ? ReadinessItem.of(cluster, assessment, null, List.of(), incidents)
+        ? ReadinessItem.of(cluster, assessment, null, List.of(), incidents, walRemoval)
         : ReadinessItem.of(
             cluster,
             assessment,
             ExplainResource.item(predicted, incidents),
             coverage(cluster, assessment.verdict(), incidents),
-            incidents);
+            incidents,
+            walRemoval);
   }
 
   private List<FailureCoverage> coverage(
@@ -188,6 +202,7 @@ public class ReadinessResource {
                     cluster,
                     all.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
                     null,
+                    List.of(),
                     List.of(),
                     List.of()))
             .sorted(

@@ -58,6 +58,7 @@ public final class AlertRules {
               DataLossAlerts.ROWS,
               PrimaryAlerts.ROWS,
               StandbyAlerts.ROWS,
+              SlotAlerts.ROWS,
               RegionAlerts.ROWS,
               ReadinessAlerts.ROWS,
               InstanceAlerts.ROWS)
@@ -118,6 +119,9 @@ public final class AlertRules {
               .standbys()
               .filter(node -> alert.summary().startsWith(standbyIs(node)))
               .allMatch(ClusterAlertFacts::streams);
+      case SlotAlerts.WAL_AT_RISK, SlotAlerts.WAL_LOST ->
+          SlotAlerts.isRetentionKnown(alert, watched);
+      case SlotAlerts.CONSUMERS_BLOCKED -> SlotAlerts.isPrimaryChecked(watched);
       default -> true;
     };
   }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param watchedOnly the cluster is only monitored and its servers must not be changed
  * @param findings most severe first
  * @param unverified the checks that could not run, each with its reason
+ * @param retention how the WAL of each standby is retained
  */
 public record Readiness(
     Instant askedAt,
@@ -27,10 +28,23 @@ public record Readiness(
     @Nullable String primary,
     boolean watchedOnly,
     List<Finding> findings,
-    List<Finding> unverified) {
+    List<Finding> unverified,
+    List<StandbyRetention> retention) {
   public Readiness {
     findings = List.copyOf(findings);
     unverified = List.copyOf(unverified);
+    retention = List.copyOf(retention);
+  }
+
+  /** Creates a result without WAL retention. */
+  public Readiness(
+      Instant askedAt,
+      long askedNanos,
+      @Nullable String primary,
+      boolean watchedOnly,
+      List<Finding> findings,
+      List<Finding> unverified) {
+    this(askedAt, askedNanos, primary, watchedOnly, findings, unverified, List.of());
   }
 
   /** Creates a result for which every check ran. */
@@ -69,6 +83,9 @@ public record Readiness(
           "upstream-fixed",
           "upstream-unreadable");
 
+  /** Checks that block no operation, but report harm that grows until an operator acts. */
+  private static final Set<String> URGENT_ADVICE = Set.of("logical-consumers-blocked");
+
   private static final Set<String> PREVENT_REWIND =
       Set.of(
           "no-rewind", "no-rewind-from", "wal-not-retained", "wal-retention-low", "rewind-login");
@@ -76,9 +93,13 @@ public record Readiness(
   /** A result without findings. */
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
+  public Readiness withRetention(List<StandbyRetention> standbys) {
+    return new Readiness(askedAt, askedNanos, primary, watchedOnly, findings, unverified, standbys);
+  }
+
   /** Returns this result marked as monitored only. */
   public Readiness asMonitorOnly() {
-    return new Readiness(askedAt, askedNanos, primary, true, findings, unverified);
+    return new Readiness(askedAt, askedNanos, primary, true, findings, unverified, retention);
   }
 
   /** Returns this result without the findings of one check. */
@@ -89,7 +110,8 @@ public record Readiness(
         primary,
         watchedOnly,
         findings.stream().filter(it -> !it.check().equals(check)).toList(),
-        unverified);
+        unverified,
+        retention);
   }
 
   /**
@@ -104,7 +126,8 @@ public record Readiness(
         findings.stream()
             .filter(it -> !(it.check().equals("no-sign-in") && Objects.equals(it.node(), primary)))
             .toList(),
-        unverified);
+        unverified,
+        retention);
   }
 
   /** Returns whether that check prevents detaching a standby. */
@@ -130,8 +153,10 @@ public record Readiness(
     return !ready()
         || !clusterBlockers(Severity::forbidsSwitchover).isEmpty()
         || findings.stream()
-            .anyMatch(
-                it -> it.severity() == Severity.FORBIDS_BOTH || SETUP_FAULTS.contains(it.check()));
+            .anyMatch(it ->
+                it.severity() == Severity.FORBIDS_BOTH
+                    || SETUP_FAULTS.contains(it.check())
+                    || URGENT_ADVICE.contains(it.check()));
   }
 
   /** Returns the findings of that severity that apply to any candidate. */

@@ -83,17 +83,6 @@ final class MaintenanceChecks {
                   + " clients write.",
               null),
           new ReadinessCheck(
-              "subscribers-would-wait",
-              WORTH_KNOWING,
-              "synchronized_standby_slots of a standby names the slot by which it streams itself,"
-                  + " or one that it lacks",
-              facts -> facts.standbys().flatMap(StandbyFindings::blockingSynchronizedSlots),
-              "If {node} is promoted, its logical subscribers may stall:"
-                  + " synchronized_standby_slots makes them wait for {name}.",
-              "List only the slots of the other nodes. pg_basebackup copies this"
-                  + " setting from the primary.",
-              "ALTER SYSTEM SET synchronized_standby_slots = '{value}'" + RELOAD),
-          new ReadinessCheck(
               "slot-sync-waits",
               WORTH_KNOWING,
               "a standby on 17.0 to 17.9 or 18.0 to 18.3 has sync_replication_slots on,"

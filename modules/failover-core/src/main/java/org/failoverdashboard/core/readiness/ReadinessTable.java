@@ -38,6 +38,7 @@ public final class ReadinessTable {
               RejoinChecks.ROWS,
               ProtectionChecks.ROWS,
               RegionChecks.ROWS,
+              SynchronizedSlotChecks.ROWS,
               HookChecks.ROWS,
               MaintenanceChecks.ROWS)
           .flatMap(List::stream)

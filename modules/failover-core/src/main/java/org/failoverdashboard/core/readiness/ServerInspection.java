@@ -257,4 +257,12 @@ public record ServerInspection(
     return rights.stream()
         .filter(right -> !right.given() && List.of(wanted).contains(right.right()));
   }
+
+  boolean hasActiveSlot(String name) {
+    return all(Kind.SLOT).anyMatch(it -> it.name().equals(name) && it.more().equals("used"));
+  }
+
+  boolean hasInvalidatedSlot(String name) {
+    return all(Kind.LOST_SLOT).anyMatch(it -> it.name().equals(name));
+  }
 }

@@ -144,27 +144,8 @@ final class StandbyFindings {
         .map(slot -> Hit.on(standby, slot.name(), slot.value()));
   }
 
-  /**
-   * Finds slots that would block logical subscribers after promotion: the standby's own and missing
-   * ones (slot.c, {@code StandbySlotsHaveCaughtup}). Each hit carries the corrected setting.
-   */
-  static Stream<Hit> blockingSynchronizedSlots(ServerInspection standby) {
-    List<String> awaited =
-        Stream.of(standby.setting("synchronized_standby_slots").split("[\", ]+"))
-            .filter(slot -> !slot.isEmpty())
-            .toList();
-    List<String> kept =
-        awaited.stream()
-            .filter(slot -> !slot.equals(standby.setting("primary_slot_name")))
-            .filter(slot -> has(standby, slot))
-            .toList();
-    return awaited.stream()
-        .filter(slot -> !kept.contains(slot))
-        .map(slot -> Hit.on(standby, slot, String.join(", ", kept)));
-  }
-
   /** A slot that retains no WAL counts only if it can be recreated. */
-  private static boolean has(ServerInspection server, String slot) {
+  static boolean has(ServerInspection server, String slot) {
     return server
         .all(Kind.SLOT)
         .filter(there -> there.name().equals(slot))

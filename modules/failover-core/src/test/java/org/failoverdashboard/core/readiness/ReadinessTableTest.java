@@ -543,6 +543,9 @@ class ReadinessTableTest {
         new Case(
             LogicalSlotLossTest::withSlot, "logical-slot-loss beta", "logical-slot-loss gamma"),
         new Case(
+            it -> SynchronizedSlotChecksTest.withConsumer(it, "gone"),
+            "logical-consumers-blocked alpha"),
+        new Case(
             it ->
                 it.set("beta", "synchronized_standby_slots", "beta, gamma")
                     .says("beta", Kind.SLOT, "gamma", "", ""),

@@ -184,7 +184,7 @@ public final class SlotRules {
             .formatted(slot.retained(), limit);
     return Optional.of(
         owner != null && slot.retained() > limit
-            ? new Drop(holder.node(), slot.name(), keeps + impact(holder, slot, owner))
+            ? new Drop(holder.node(), slot.name(), keeps + impact(holder, slot, owner), true)
             : new Warn(holder.node(), slot.name(), keeps));
   }
 

@@ -19,7 +19,16 @@ public sealed interface SlotTask {
   /** Drops and recreates the slot. */
   record Renew(Node on, String slot, String reason) implements SlotTask {}
 
-  record Drop(Node on, String slot, String reason) implements SlotTask {}
+  /**
+   * Drops the slot.
+   *
+   * @param overLimit whether its standby still needs it, but it retains more than the policy allows
+   */
+  record Drop(Node on, String slot, String reason, boolean overLimit) implements SlotTask {
+    public Drop(Node on, String slot, String reason) {
+      this(on, slot, reason, false);
+    }
+  }
 
   /** Warns of an inactive slot that retains much WAL or holds back VACUUM. */
   record Warn(Node on, String slot, String reason) implements SlotTask {}

@@ -273,6 +273,7 @@ public final class FailoverAssembly {
             new VirtualThreadExecutor(given.threads()),
             readiness,
             emitter);
+    readiness.includeSlotNames(slotReconciler::slotNames);
     FenceMonitor fenceMonitor =
         new FenceMonitor(
             new NodeSql(given.connections(), node -> false),

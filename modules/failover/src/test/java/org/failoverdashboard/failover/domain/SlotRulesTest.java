@@ -176,7 +176,8 @@ class SlotRulesTest {
                 alpha,
                 "gamma",
                 "it is inactive and retains 1001 bytes of WAL; the policy allows 1000:"
-                    + " gamma needs a new base backup"));
+                    + " gamma needs a new base backup",
+                true));
   }
 
   @Test

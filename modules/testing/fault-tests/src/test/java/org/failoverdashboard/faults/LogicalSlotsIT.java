@@ -12,20 +12,24 @@ import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -164,6 +168,66 @@ class LogicalSlotsIT {
       awaitSlotCount(lab, lab.standbys(), 1);
       consumer.assertComplete();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void suggestedStatementReleasesAConsumerThatWaitsForTheFailedPrimary() throws Exception {
+    try (FaultLab lab = plan().start(directory)) {
+      for (LabNode standby : lab.standbys()) {
+        lab.execute(
+            standby,
+            "select pg_create_physical_replication_slot('former', true)",
+            "alter system set synchronized_standby_slots = 'former'",
+            "select pg_reload_conf()");
+      }
+      LabNode former = lab.primary();
+      former.server().killHost();
+      LabNode promoted = lab.awaitFailoverFrom(former);
+      lab.awaitWrite();
+      SqlClient app = SqlClient.on(promoted.server(), "app");
+      app.execute(
+          "select pg_create_logical_replication_slot('cdc', 'test_decoding', failover => true)");
+
+      try (SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
+        awaitBlockedConsumers(lab, "former (inactive)");
+        app.execute("alter system set idle_replication_slot_timeout = 2");
+        await(lab, "the consumer connects", () -> !slots(lab, promoted, "active").isEmpty());
+        app.execute("select pg_reload_conf()");
+        await(
+            lab,
+            "the slot expires",
+            () -> {
+              app.execute("checkpoint");
+              return app.holds(
+                  "select invalidation_reason is not null from pg_replication_slots where slot_name = 'former'");
+            });
+        awaitBlockedConsumers(lab, "former (invalidated)");
+        app.execute("select pg_drop_replication_slot('former')");
+        Finding finding = awaitBlockedConsumers(lab, "former (missing)");
+        assertThat(consumer.received()).isEmpty();
+
+        Objects.requireNonNull(finding.statement()).lines().forEach(app::execute);
+
+        await(lab, "the consumer continues", () -> !consumer.received().isEmpty());
+      }
+    }
+  }
+
+  private static Finding awaitBlockedConsumers(FaultLab lab, String cause) {
+    return Eventually.value(
+        "a finding names " + cause,
+        Eventually.TIMEOUT,
+        () -> {
+          dryRun(lab); // Refreshes the readiness checks sooner than their schedule.
+          return lab.leader().observer().explanations().assessAll().values().stream()
+              .flatMap(it -> Stream.ofNullable(it.readiness()))
+              .flatMap(it -> it.findings().stream())
+              .filter(it ->
+                  it.check().equals("logical-consumers-blocked")
+                      && it.consequence().contains(cause))
+              .findFirst();
+        });
   }
 
   private static FaultLab.Plan plan(String... slots) throws IOException {

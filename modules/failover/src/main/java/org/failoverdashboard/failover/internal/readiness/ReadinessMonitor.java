@@ -37,6 +37,7 @@ import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.RecoveryChecks;
 import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.StandbyRetentionRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
@@ -97,6 +98,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       List<Finding> told) {}
 
   private volatile Function<ClusterId, List<ClientProblem>> clientProblems = _ -> List.of();
+  private volatile Supplier<Map<NodeId, String>> slotNames = Map::of;
 
   /** The client problems that the last check of each cluster included. */
   private final Map<ClusterId, List<ClientProblem>> checkedProblems = new ConcurrentHashMap<>();
@@ -171,6 +173,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    */
   public void includeClientProblems(Function<ClusterId, List<ClientProblem>> source) {
     clientProblems = source;
+  }
+
+  /** Sets the source of each node's stored slot name. It must not block either. */
+  public void includeSlotNames(Supplier<Map<NodeId, String>> source) {
+    slotNames = source;
   }
 
   @Override
@@ -439,13 +446,22 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedProblems.put(cluster.id(), problems);
     HostFacts hostFacts = hosts.facts(seen.observations());
     checkedHosts.put(cluster.id(), hostFacts);
-    Readiness now =
+    Readiness checked =
         ReadinessTable.of(
             situation.apply(seen),
             deploymentFacts.get().withClientProblems(problems).withHosts(hostFacts),
             acts,
             time.now());
     Optional<Readiness> last = latest(cluster.id());
+    Readiness now =
+        checked.withRetention(
+            new StandbyRetentionRules(
+                    seen.observations(),
+                    acts.servers(),
+                    slotNames.get(),
+                    last.orElse(Readiness.CLEAR),
+                    checked)
+                .evaluate());
     known.compute(cluster.id(), (id, before) -> after(seen, acts, before, now));
     if (!last.map(Readiness::findings).equals(Optional.of(now.findings()))) {
       listeners.accept(new ReadinessChanged(cluster, now));

@@ -6,8 +6,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -57,6 +59,11 @@ public final class ReplicationSlotReconciler {
   private final EventEmitter emitter;
   private final Set<ClusterId> reconciled = ConcurrentHashMap.newKeySet();
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
+
+  /** The slots that exceeded the policy's limit in each cluster's previous round. */
+  private final Map<ClusterId, Set<Warned>> overLimit = new HashMap<>();
+
+  private volatile Map<NodeId, String> slotNames = Map.of();
 
   /**
    * @param names each node's slot name
@@ -114,14 +121,15 @@ public final class ReplicationSlotReconciler {
     // Every instance caches these, in case the control database fails together with the
     // leader.
     Map<NodeId, String> feeding = upstreams.read();
+    Map<NodeId, String> known = names.read();
+    slotNames = known;
     if (!leadership.leading()) {
       return;
     }
-    Map<NodeId, String> known = names.read();
     try {
       for (ClusterObserved seen : clusters) {
         if (takesWrites(seen) && mayBeTouched(seen.observations().cluster())) {
-          reconcile(seen.observations().cluster(), known, feeding);
+          reconcile(seen, known, feeding);
           reconciled.add(seen.observations().cluster().id());
         }
       }
@@ -151,8 +159,10 @@ public final class ReplicationSlotReconciler {
     };
   }
 
-  private void reconcile(Cluster cluster, Map<NodeId, String> known, Map<NodeId, String> feeding)
+  private void reconcile(
+      ClusterObserved observed, Map<NodeId, String> known, Map<NodeId, String> feeding)
       throws SQLException, InterruptedException {
+    Cluster cluster = observed.observations().cluster();
     List<Node> answering =
         monitors.cluster(cluster.id()).stream()
             .flatMap(seen -> seen.observations().nodes().stream())
@@ -165,9 +175,37 @@ public final class ReplicationSlotReconciler {
     Map<NodeId, String> all = noted(servers, ServerSlotState::ownSlot, known, names);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), all);
     forgetSettled(servers, tasks);
+    executeAll(observed, tasks);
+  }
+
+  /**
+   * Postpones the drop of a needed slot by one round and refreshes the forecast, so that the alert
+   * comes first even after a WAL burst. A full disk cannot wait.
+   */
+  private void executeAll(ClusterObserved observed, List<SlotTask> tasks)
+      throws InterruptedException {
+    Cluster cluster = observed.observations().cluster();
+    Set<Warned> before = Objects.requireNonNullElse(overLimit.remove(cluster.id()), Set.of());
+    boolean postponed = false;
     for (SlotTask task : tasks) {
+      if (task instanceof SlotTask.Drop drop && drop.overLimit()) {
+        Warned slot = new Warned(drop.on().id(), drop.slot());
+        overLimit.computeIfAbsent(cluster.id(), _ -> new HashSet<>()).add(slot);
+        if (!before.contains(slot) && !observed.observations().primaryOutOfSpace()) {
+          postponed = true;
+          continue;
+        }
+      }
       execute(cluster, task);
     }
+    if (postponed) {
+      preflightChecks.checkNow(observed);
+    }
+  }
+
+  /** Returns each node's stored slot name as of the last round. */
+  public Map<NodeId, String> slotNames() {
+    return slotNames;
   }
 
   /** Always compares with the stored value, because the control database may have been restored. */

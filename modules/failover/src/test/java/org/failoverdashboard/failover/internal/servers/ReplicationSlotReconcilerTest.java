@@ -83,7 +83,8 @@ class ReplicationSlotReconcilerTest
 
             @Override
             public Readiness checkNow(ClusterObserved seen) {
-              throw new AssertionError("nobody ordered anything");
+              done.add("Check readiness");
+              return Readiness.CLEAR;
             }
           },
           new EventEmitter(told::add, () -> new UUID(0, 7), new SystemTime()));
@@ -191,10 +192,13 @@ class ReplicationSlotReconcilerTest
   void limitsSlotsWhenDiskIsFull() throws SQLException {
     diagnosed = Kind.WRITES_STALLED;
     checked = new WriteCheck(0, new WriteCheck.NoRoom("No space left on device"));
+    slots.put(
+        alpha,
+        List.of(new ReplicationSlot("beta", false, new Lsn(1), 2 * MORE_THAN_HALF, false, false)));
 
     keeper.reconcile();
 
-    assertThat(read).isNotEmpty();
+    assertThat(done).containsExactly("Drop beta on alpha");
   }
 
   /** A missing slot may be all that keeps the standby away for which commits wait. */
@@ -255,7 +259,11 @@ class ReplicationSlotReconcilerTest
 
     keeper.reconcile();
 
-    assertThat(done).containsExactly("Drop beta on alpha");
+    assertThat(done).containsExactly("Check readiness");
+
+    keeper.reconcile();
+
+    assertThat(done).containsExactly("Check readiness", "Drop beta on alpha");
     assertThat(told)
         .singleElement()
         .satisfies(event -> {

@@ -1,0 +1,93 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.WalRemovalForecast;
+import org.failoverdashboard.core.api.WalRemovalForecast.WalRetentionState;
+
+/** Alerts about WAL retention and replication slots. They include nodes in maintenance. */
+final class SlotAlerts {
+  static final String WAL_AT_RISK = "wal-at-risk";
+  static final String WAL_LOST = "wal-lost";
+  static final String CONSUMERS_BLOCKED = "logical-consumers-blocked";
+
+  /** Spans two readiness checks, because one may run while a standby reconnects. */
+  private static final Duration TWO_CHECKS = Duration.ofSeconds(40);
+
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
+              WAL_AT_RISK,
+              WARNING,
+              Duration.ofSeconds(5),
+              "a standby has used half of its WAL retention, or will use the rest within an hour; within 10 minutes if it streams or has just stopped",
+              "the standby catches up, the limit is raised, or the WAL is lost",
+              "Without that WAL, the standby needs a WAL archive or a rebuild. Restore its replication, or raise the named limit if every node has the disk space.",
+              facts -> matches(facts, WalRetentionState.AT_RISK)),
+          new AlertRule(
+              WAL_LOST,
+              WARNING,
+              TWO_CHECKS,
+              "a standby is not streaming, and its slot is missing or invalidated, or its WAL was removed",
+              "the standby streams or is removed from the cluster",
+              "Start the standby. If it cannot catch up from the primary or a WAL archive, rebuild it.",
+              facts -> matches(facts, WalRetentionState.LOST)),
+          new AlertRule(
+              CONSUMERS_BLOCKED,
+              WARNING,
+              TWO_CHECKS,
+              "logical consumers wait for an inactive, missing or invalidated slot in the primary's synchronized_standby_slots",
+              "every listed slot advances",
+              "Consumers of failover slots receive no changes, and WAL accumulates. Restore the standby, or remove its slot from the list with the SQL on the Readiness page. Consumers can then get ahead of that standby, so list it again once it streams.",
+              AlertConditions.finding(CONSUMERS_BLOCKED)));
+
+  private SlotAlerts() {}
+
+  private static Stream<AlertMatch> matches(AlertFacts facts, WalRetentionState state) {
+    return facts.clusters().stream().flatMap(cluster -> match(cluster, state, facts.at()).stream());
+  }
+
+  private static Optional<AlertMatch> match(
+      ClusterAlertFacts cluster, WalRetentionState state, Instant now) {
+    List<WalRemovalForecast> forecasts =
+        WalRemovalForecast.of(cluster.view(), cluster.readiness(), now).stream()
+            .filter(it -> it.state() == state)
+            .toList();
+    List<String> others = forecasts.stream().skip(1).map(WalRemovalForecast::node).toList();
+    String suffix =
+        others.isEmpty() ? "" : " Also affected: " + AlertConditions.abbreviate(others) + ".";
+    return forecasts.stream()
+        .findFirst()
+        .map(first -> cluster.at(first.node(), first.summary() + suffix));
+  }
+
+  /** Whether the last readiness check describes the current, responding primary. */
+  static boolean isPrimaryChecked(ClusterAlertFacts cluster) {
+    Readiness readiness = cluster.readiness();
+    return readiness != null
+        && cluster
+            .primary()
+            .filter(it -> it.name().equals(readiness.primary()) && it.position() != null)
+            .isPresent();
+  }
+
+  /**
+   * After a restart, this instance does not know the position of an absent standby without a slot.
+   */
+  static boolean isRetentionKnown(Alert alert, ClusterAlertFacts cluster) {
+    Readiness readiness = cluster.readiness();
+    return readiness != null
+        && isPrimaryChecked(cluster)
+        && readiness.retention().stream()
+            .filter(it -> alert.summary().startsWith(it.node() + " "))
+            .allMatch(it -> it.streaming() || it.neededFrom() != null || it.loss() != null);
+  }
+}

@@ -1,0 +1,141 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.StandbyRetention;
+import org.failoverdashboard.core.api.StandbyRetention.Loss;
+import org.failoverdashboard.core.api.StandbyRetention.SizeLimit;
+import org.failoverdashboard.core.api.StandbyRetention.WalSource;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The standby may fall 10,000 MB behind. */
+class SlotAlertsTest {
+  private static final long MB = 1 << 20;
+  private static final WalSource SOURCE = new WalSource("orders-1", "second", false);
+  private static final SizeLimit LIMIT = new SizeLimit("slot_limit_bytes", 10_000 * MB);
+
+  @ParameterizedTest
+  @CsvSource({
+    "DOWN, 1000, 5, 120, in about 30 min: 8.8 GB left under slot_limit_bytes.",
+    "MAINTENANCE, 1000, 5, 120, in about 30 min",
+    "DOWN, 1000, 5, 20,",
+    "DOWN, 1000, 2, 120,",
+    "DOWN, 5000, 0, 120, if it falls further behind",
+    "DOWN, 12000, 0, 0, at any moment",
+    "LAGGING, 1000, 130, 120, in about 5 min",
+    "LAGGING, 1000, 100, 120,",
+    "STREAMING, 10, 500, 120,"
+  })
+  void warnsOnlyIfRemovalIsNear(
+      NodeState state, long backlogMb, long writeRateMb, long seconds, @Nullable String expected) {
+    StandbyRetention retention =
+        new StandbyRetention("orders-2", SOURCE, false, Lsn.ZERO, 100 * MB, LIMIT, null, null);
+
+    List<String> alerts = alerts(facts(retention, state, backlogMb, writeRateMb, seconds));
+
+    assertThat(alerts)
+        .hasSize(expected == null ? 0 : 1)
+        .allMatch(
+            it -> it.startsWith("wal-at-risk: orders-2 can lose the WAL it needs " + expected));
+  }
+
+  @Test
+  void warnsOfTheIdleTimeoutWithoutWrites() {
+    StandbyRetention retention =
+        new StandbyRetention(
+            "orders-2", SOURCE, false, Lsn.ZERO, null, LIMIT, Fleets.SINCE.plusSeconds(300), null);
+
+    assertThat(alerts(facts(retention, NodeState.DOWN, 0, 0, 0)))
+        .containsExactly(
+            "wal-at-risk: orders-2 can lose the WAL it needs in about 5 min: its slot reaches idle_replication_slot_timeout.");
+  }
+
+  @Test
+  void reportsALostSlotUntilTheStandbyStreams() {
+    StandbyRetention retention =
+        new StandbyRetention("orders-2", SOURCE, false, null, null, null, null, Loss.SLOT);
+
+    assertThat(alerts(facts(retention, NodeState.DOWN, 0, 0, 0)))
+        .containsExactly(
+            "wal-lost: orders-2 may need a rebuild: its slot second on orders-1 is missing or invalidated.");
+    assertThat(alerts(facts(retention, NodeState.STREAMING, 0, 0, 0))).isEmpty();
+  }
+
+  @Test
+  void alertStaysOpenWhileThePositionIsUnknown() {
+    StandbyRetention retention =
+        new StandbyRetention("orders-2", SOURCE, false, null, null, null, null, null);
+    Alert alert =
+        new Alert(
+            new UUID(0, 1),
+            "orders",
+            SlotAlerts.WAL_LOST,
+            Severity.WARNING,
+            "orders-2 needs WAL",
+            "orders",
+            "a",
+            List.of(),
+            Fleets.SINCE,
+            null,
+            null,
+            List.of());
+
+    assertThat(AlertRules.isKnown(alert, facts(retention, NodeState.DOWN, 0, 0, 0))).isFalse();
+  }
+
+  private static List<String> alerts(AlertFacts facts) {
+    return SlotAlerts.ROWS.stream()
+        .flatMap(rule -> rule.hits().apply(facts).map(it -> rule.id() + ": " + it.summary()))
+        .toList();
+  }
+
+  private static AlertFacts facts(
+      StandbyRetention retention, NodeState state, long backlogMb, long writeRateMb, long seconds) {
+    NodeView primary =
+        node(1, NodeState.PRIMARY, new Lsn(backlogMb * MB)).withTrends(null, writeRateMb * MB);
+    ClusterView view =
+        Fleets.cluster("orders", Diagnosis.Kind.DEGRADED, primary, node(2, state, Lsn.ZERO)).view();
+    Readiness readiness =
+        new Readiness(Fleets.SINCE, 0, "orders-1", false, List.of())
+            .withRetention(List.of(retention));
+    return Fleets.seen(
+        Fleets.SINCE.plusSeconds(seconds),
+        Set.of(),
+        new ClusterAlertFacts(view, readiness, List.of()));
+  }
+
+  private static NodeView node(int number, NodeState state, Lsn position) {
+    return new NodeView(
+        new NodeId(new UUID(0, number)),
+        "orders-" + number,
+        "a",
+        "",
+        state,
+        "",
+        1,
+        position,
+        position,
+        null,
+        null,
+        null,
+        null,
+        null,
+        Fleets.SINCE,
+        null);
+  }
+}

@@ -1,0 +1,213 @@
+package org.failoverdashboard.core.readiness;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.StandbyRetention;
+import org.failoverdashboard.core.api.StandbyRetention.Loss;
+import org.failoverdashboard.core.api.StandbyRetention.SizeLimit;
+import org.failoverdashboard.core.api.StandbyRetention.WalSource;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Determines which slot or setting retains the WAL of each standby, and up to which limit. */
+public final class StandbyRetentionRules {
+  private final ClusterObservations observations;
+  private final List<ServerInspection> servers;
+  private final Map<NodeId, String> slotNames;
+  private final Readiness previous;
+  private final Readiness current;
+
+  /**
+   * @param slotNames the stored slot names, for standbys that this instance has never inspected
+   * @param previous the previous result, which knows the standbys that have since stopped
+   */
+  public StandbyRetentionRules(
+      ClusterObservations observations,
+      List<ServerInspection> servers,
+      Map<NodeId, String> slotNames,
+      Readiness previous,
+      Readiness current) {
+    this.observations = observations;
+    this.servers = servers.stream().filter(ServerInspection::answered).toList();
+    this.slotNames = slotNames;
+    this.previous = previous;
+    this.current = current;
+  }
+
+  /**
+   * Returns one entry per standby. The previous ones stay if the primary could not be inspected.
+   */
+  public List<StandbyRetention> evaluate() {
+    return server(current.primary())
+        .map(primary -> observations.others().stream().map(it -> retention(it, primary)).toList())
+        .orElse(hasSamePrimary() ? previous.retention() : List.of());
+  }
+
+  private StandbyRetention retention(NodeObservations standby, ServerInspection primary) {
+    String name = standby.node().name();
+    String slotName = slotName(standby.node());
+    ServerInspection holder = holder(name, slotName).orElse(primary);
+    boolean archive =
+        server(name)
+            .map(it -> it.setting("restore_command").equals("true"))
+            .or(() -> previousEntry(name).map(it -> it.source().archive()))
+            .orElse(false);
+    WalSource source =
+        new WalSource(holder.node().name(), slotName.isEmpty() ? null : slotName, archive);
+    boolean streaming = isStreaming(standby, holder, slotName);
+    Lsn position =
+        standby.lastKnown().map(it -> it.position().max(standby.highestPosition())).orElse(null);
+    Fact slot =
+        holder
+            .all(Kind.SLOT_RETENTION)
+            .filter(it -> it.name().equals(slotName) && !holder.hasInvalidatedSlot(slotName))
+            .findFirst()
+            .orElse(null);
+    if (slot != null) {
+      Lsn restart = new Lsn(Long.parseLong(slot.value()));
+      // A slot that was recreated while its standby was disconnected starts too late to protect it.
+      boolean tooNew =
+          !streaming
+              && standby.current().isPresent()
+              && position != null
+              && position.bytes() / segmentBytes(holder) < restart.bytes() / segmentBytes(holder);
+      if (!tooNew) {
+        return new StandbyRetention(
+            name,
+            source,
+            streaming,
+            restart,
+            receiveRate(name, restart),
+            slotLimit(holder, slotName, restart),
+            expiry(holder, slot),
+            null);
+      }
+    }
+    Loss loss = slot == null && !slotName.isEmpty() ? Loss.SLOT : null;
+    if (position == null || archive) {
+      return new StandbyRetention(name, source, streaming, position, null, null, null, loss);
+    }
+    boolean removed = holder.number(Kind.OLDEST_WAL).orElse(0L) > position.bytes();
+    return new StandbyRetention(
+        name,
+        source,
+        streaming,
+        position,
+        receiveRate(name, position),
+        serverLimit(holder, "wal_keep_size", position),
+        null,
+        removed ? Loss.WAL : loss);
+  }
+
+  private String slotName(Node standby) {
+    return server(standby.name())
+        .map(it -> it.setting("primary_slot_name"))
+        .or(() ->
+            previousEntry(standby.name())
+                .filter(it -> it.neededFrom() != null || it.source().slot() != null)
+                .map(it -> Objects.requireNonNullElse(it.source().slot(), "")))
+        .orElse(slotNames.getOrDefault(standby.id(), ""));
+  }
+
+  /** Returns the server on which the slot was last active, which is a standby in a cascade. */
+  private Optional<ServerInspection> holder(String standby, String slot) {
+    return servers.stream()
+        .filter(it -> it.hasActiveSlot(slot))
+        .findFirst()
+        .or(() ->
+            previousEntry(standby)
+                .filter(_ -> hasSamePrimary())
+                .flatMap(it -> server(it.source().server())));
+  }
+
+  /** A standby that this instance cannot reach may still stream. */
+  private boolean isStreaming(NodeObservations standby, ServerInspection holder, String slot) {
+    if (!slot.isEmpty()) {
+      return holder.hasActiveSlot(slot);
+    }
+    return server(standby.node().name())
+        .map(it -> it.first(Kind.RECEIVER).isPresent())
+        .orElseGet(() ->
+            servers.stream()
+                    .flatMap(it -> it.all(Kind.SENDER))
+                    .filter(it -> it.name().equalsIgnoreCase(standby.receiverName()))
+                    .count()
+                >= observations.nodesWithApplicationName(standby.receiverName()).stream()
+                    .filter(it -> !it.node().name().equals(current.primary()))
+                    .count());
+  }
+
+  private @Nullable SizeLimit slotLimit(ServerInspection holder, String slot, Lsn restart) {
+    SizeLimit ofServer =
+        holder.number("max_slot_wal_keep_size") < 0
+            ? null
+            : serverLimit(holder, "max_slot_wal_keep_size", restart);
+    // A pause only postpones the drop, so the policy's limit counts then too.
+    long ofPolicy = observations.cluster().policy().slotLimitBytes();
+    boolean mayBeDropped =
+        ofPolicy > 0
+            && !holder.hasActiveSlot(slot)
+            && !current.watchedOnly()
+            && holder.missing("keep-slots").findAny().isEmpty();
+    return mayBeDropped && (ofServer == null || ofPolicy < ofServer.bytes())
+        ? new SizeLimit("slot_limit_bytes", ofPolicy)
+        : ofServer;
+  }
+
+  /**
+   * Counts whole segments and never less than {@code wal_keep_size}, as {@code safe_wal_size} does.
+   */
+  private static SizeLimit serverLimit(ServerInspection server, String setting, Lsn neededFrom) {
+    String larger =
+        server.number("wal_keep_size") > server.number(setting) ? "wal_keep_size" : setting;
+    long segment = segmentBytes(server);
+    long segments = (server.number(larger) << 20) / segment + 1;
+    return new SizeLimit(larger, segments * segment - neededFrom.bytes() % segment);
+  }
+
+  private static long segmentBytes(ServerInspection server) {
+    return Math.max(1, server.number("wal_segment_size"));
+  }
+
+  private @Nullable Instant expiry(ServerInspection holder, Fact slot) {
+    long timeoutSeconds = holder.number("idle_replication_slot_timeout");
+    return timeoutSeconds == 0 || slot.more().isEmpty()
+        ? null
+        : current.askedAt().plusSeconds(timeoutSeconds - Long.parseLong(slot.more()));
+  }
+
+  private @Nullable Long receiveRate(String standby, Lsn position) {
+    StandbyRetention before =
+        previousEntry(standby).filter(StandbyRetention::streaming).orElse(null);
+    if (before == null || before.neededFrom() == null) {
+      return null;
+    }
+    double seconds = (current.askedNanos() - previous.askedNanos()) / 1e9;
+    if (seconds < 2) {
+      return before.receiveBytesPerSecond();
+    }
+    return Math.round(position.bytesAheadOf(before.neededFrom()) / seconds);
+  }
+
+  private boolean hasSamePrimary() {
+    return Objects.equals(previous.primary(), current.primary());
+  }
+
+  private Optional<StandbyRetention> previousEntry(String standby) {
+    return previous.retention().stream().filter(it -> it.node().equals(standby)).findFirst();
+  }
+
+  private Optional<ServerInspection> server(@Nullable String name) {
+    return servers.stream().filter(it -> it.node().name().equals(name)).findFirst();
+  }
+}
