@@ -165,3 +165,21 @@ tests:
         exp_samples:
           - {labels: '{alertname="FailoverNoPrimary", cluster="single"}', value: 1}
           - {labels: '{alertname="FailoverNotMonitored", cluster="unprobed"}', value: 1}
+
+  - name: WAL removal, blocked consumers and archive faults raise alerts
+    interval: 15s
+    input_series:
+      - {series: 'up{job="failover", instance="one"}', values: 1x20}
+      - {series: 'failover_node_wal_removal_seconds{cluster="orders", node="b", region="us", instance="one"}', values: 900x20}
+      - {series: 'failover_node_wal_removal_seconds{cluster="orders", node="c", region="us", instance="one"}', values: 9000x20}
+      - {series: 'failover_readiness_findings{check="logical-consumers-blocked", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="archiving-stalled", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="archive-gap", instance="one"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="FailoverWalAtRisk"}', value: 1}
+          - {labels: '{alertname="FailoverLogicalConsumersBlocked"}', value: 1}
+          - {labels: '{alertname="FailoverArchivingFails"}', value: 1}
+          - {labels: '{alertname="FailoverArchiveGap"}', value: 1}

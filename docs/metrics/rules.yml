@@ -70,8 +70,40 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has a replay lag of more than 5 min or 50 MB"
-          description: The standby serves stale data. Check for long queries, a slow disk or insufficient bandwidth.
+          description: The standby serves stale data. The cluster page shows the cause and the forecast.
           runbook_url: docs/operations/monitoring.md#lag
+      - alert: FailoverWalAtRisk
+        expr: min by (cluster, node, region) (failover_node_wal_removal_seconds) < 3600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} can lose the WAL it needs within an hour, or has lost it"
+          description: Restore its replication or raise the limit that the cluster page names. After the loss, rebuild it.
+          runbook_url: docs/operations/monitoring.md#wal-at-risk
+      - alert: FailoverLogicalConsumersBlocked
+        expr: max(failover_readiness_findings{check="logical-consumers-blocked"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Logical consumers wait for a slot in synchronized_standby_slots
+          description: They receive no changes. The Readiness page names the cluster and shows the fix.
+          runbook_url: docs/operations/monitoring.md#logical-consumers-blocked
+      - alert: FailoverArchivingFails
+        expr: max(failover_readiness_findings{check=~"archiving-fails|archiving-stalled"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A WAL archiver fails or hangs
+          description: WAL accumulates, and backups cannot be recovered to the present. The Readiness page names the server.
+          runbook_url: docs/operations/monitoring.md#archiving-fails
+      - alert: FailoverArchiveGap
+        expr: max(failover_readiness_findings{check=~"archive-gap|archive-gap-permanent"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: WAL from before a promotion may be missing from an archive
+          description: Point-in-time recovery across the gap would fail. The Readiness page names the segments and shows the fix.
+          runbook_url: docs/operations/monitoring.md#archive-gap
       - alert: FailoverPrimarySlow
         expr: |
           max by (cluster, node, region) (failover_node_probe_seconds and on (cluster, node, instance) failover_node_role{role="primary"} == 1) > 1
