@@ -362,6 +362,7 @@ class LogicalSlotsIT {
       LabCluster cluster = lab.cluster;
       String uri =
           cluster.nodes().stream()
+              .filter(node -> node.server().isRunning())
               .map(node -> node.address().toString())
               .collect(
                   Collectors.joining(
