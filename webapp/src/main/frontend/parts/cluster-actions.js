@@ -7,6 +7,7 @@ import { maintained } from "../lib/nodes.js";
 import { mayAct, mayChange } from "../lib/rights.js";
 import { actionLink } from "./action-link.js";
 import { SetSwitchover } from "./appointments.js";
+import { DismissArchiveGap } from "./archive-gap.js";
 import { Maintenance, Pause, TakeOver } from "./hands-off.js";
 import { menu } from "./menu.js";
 import { Order } from "./order.js";
@@ -60,6 +61,7 @@ export function startDialogs(view, jobs) {
     switchover: new Order("switchover", cluster, () => standbyClusters(view())),
     ...Object.fromEntries(["failover", "adopt", "commit-alone", "drill"].map((kind) => [kind, new Order(kind, cluster)])),
     set: new SetSwitchover(cluster), pause: new Pause(cluster), maintenance: new Maintenance(cluster), "take-over": new TakeOver(cluster),
+    "dismiss-archive-gap": new DismissArchiveGap("dismiss-archive-gap", cluster),
     ...Object.fromEntries(Object.entries(JOB_DIALOGS).map(([does, action]) => [does, { open: (subject) => subject && jobs.open(cluster(), action, subject) }])),
   };
   on("click", Object.keys(dialogs).map((does) => `[data-do=${does}]`).join(), ({ dataset }, event) => {

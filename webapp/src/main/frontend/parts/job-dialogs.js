@@ -66,7 +66,7 @@ export class Rebuild extends Planned {
   request({ base, value: node }) {
     return {
       title: `Rebuild ${node}`, does: "Replace its data", rest: `${base}/nodes/${encodeURIComponent(node)}/rebuild`, body: {},
-      means: "The rejoin command stops the node, copies the primary and starts the node as a standby.",
+      means: "The rejoin command stops the node, restores a backup or copies the primary, and starts the node as a standby.",
     };
   }
 }

@@ -181,6 +181,7 @@ public final class PermissionTable {
         "POST /clusters/{}/jobs/{}/resume",
         "POST /clusters/{}/appointments",
         "POST /clusters/{}/appointments/{}/call-off",
+        "POST /clusters/{}/archive-gap/dismiss",
         "POST /clusters/{}/take-over",
         "POST /clusters/{}/pause",
         "POST /clusters/{}/resume",

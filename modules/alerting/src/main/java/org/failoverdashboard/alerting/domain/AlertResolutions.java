@@ -33,6 +33,8 @@ public final class AlertResolutions {
       case "certificate-ends" -> "No certificate is known to expire within 30 days";
       case "command-failed" -> "No fence command or hook is failing";
       case "setup-broken" -> "No host or load balancer check is failing";
+      case "archiving-fails" -> "No archiver is known to fail";
+      case "archive-gap" -> "The archive gap is closed or dismissed";
       case "paused" -> "Automatic failover is no longer paused";
       case "redis-away" -> "Redis is available";
       case "history-not-written" -> "History is being written again";

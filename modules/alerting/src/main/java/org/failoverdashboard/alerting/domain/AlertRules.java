@@ -61,6 +61,7 @@ public final class AlertRules {
               SlotAlerts.ROWS,
               RegionAlerts.ROWS,
               ReadinessAlerts.ROWS,
+              ArchiveAlerts.ROWS,
               InstanceAlerts.ROWS)
           .flatMap(List::stream)
           .toList();
@@ -98,7 +99,9 @@ public final class AlertRules {
   private static boolean isKnown(Alert alert, ClusterAlertFacts watched) {
     return switch (alert.kind()) {
       case NOT_READY -> watched.readiness() != null && !watched.view().paused();
+      case ArchiveAlerts.ARCHIVING_FAILS -> ArchiveAlerts.isArchiverKnown(watched);
       case CERTIFICATE_ENDS,
+          ArchiveAlerts.GAP,
           COMMAND_FAILED,
           StandbyAlerts.REJOIN_FAILED,
           StandbyAlerts.REBUILD_NEEDED ->

@@ -222,6 +222,22 @@ class AlertRulesTest {
             seen(found(finding("host-access", Severity.LONG_WAY_BACK, "orders-2"))),
             Map.of("orders/setup-broken", "It is host-access.")),
         new Case(
+            "the archiver fails",
+            seen(found(finding("archiving-fails", Severity.WORTH_KNOWING, "orders-1"))),
+            Map.of("orders/archiving-fails", "It is archiving-fails.")),
+        new Case(
+            "the archiver hangs",
+            seen(found(finding("archiving-stalled", Severity.WORTH_KNOWING, "orders-1"))),
+            Map.of("orders/archiving-fails", "It is archiving-stalled.")),
+        new Case(
+            "the archive may lack WAL",
+            seen(found(finding("archive-gap", Severity.WORTH_KNOWING, "orders-1"))),
+            Map.of("orders/archive-gap", "It is archive-gap.")),
+        new Case(
+            "unarchived WAL was removed",
+            seen(found(finding("archive-gap-permanent", Severity.WORTH_KNOWING, "orders-1"))),
+            Map.of("orders/archive-gap", "It is archive-gap-permanent.")),
+        new Case(
             "a hook failed",
             seen(found(finding("command-failed", Severity.WORTH_KNOWING, null))),
             Map.of("orders/command-failed", "It is command-failed.")),

@@ -25,6 +25,7 @@ public final class ClientCommands {
           JobCommand.Restart.class,
           JobCommand.Rebuild.class,
           RetryRejoinCommand.class,
+          DismissArchiveGapCommand.class,
           RegionMoveCommand.Evacuate.class,
           RegionMoveCommand.Failback.class,
           WaitCommand.class,

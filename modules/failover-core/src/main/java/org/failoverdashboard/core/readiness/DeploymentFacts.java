@@ -2,6 +2,7 @@ package org.failoverdashboard.core.readiness;
 
 import java.util.List;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.archive.ArchiveGap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +22,11 @@ public record DeploymentFacts(
     @Nullable String controlRegion,
     @Nullable String betterControlRegion,
     List<ClientProblem> clientProblems,
-    List<HostCheck> hostChecks) {
+    List<HostCheck> hostChecks,
+    List<ArchiveGap> archiveGaps) {
 
   public DeploymentFacts(boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {
-    this(rejoins, rejoinsByName, rejoins, controlRegion, null, List.of(), List.of());
+    this(rejoins, rejoinsByName, rejoins, controlRegion, null, List.of(), List.of(), List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
@@ -35,7 +37,8 @@ public record DeploymentFacts(
         controlRegion,
         betterControlRegion,
         problems,
-        hostChecks);
+        hostChecks,
+        archiveGaps);
   }
 
   /** Host access replaces the configured rejoin command. */
@@ -47,6 +50,19 @@ public record DeploymentFacts(
         controlRegion,
         betterControlRegion,
         clientProblems,
-        hosts.checks());
+        hosts.checks(),
+        archiveGaps);
+  }
+
+  public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
+    return new DeploymentFacts(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hostChecks,
+        gaps);
   }
 }

@@ -165,16 +165,7 @@ final class MaintenanceChecks {
               "{node} has fsync off, so a power failure can lose commits and corrupt"
                   + " its data.",
               "Enable fsync unless all data can be recreated.",
-              "ALTER SYSTEM SET fsync = on" + RELOAD),
-          new ReadinessCheck(
-              "archiving-fails",
-              WORTH_KNOWING,
-              "a server's last attempt to archive WAL failed",
-              ofAll(Kind.ARCHIVE_FAILURE),
-              "{node} failed to archive WAL at {value}: WAL accumulates until the disk"
-                  + " is full and the server stops.",
-              "Check the server log for archive_command errors.",
-              "SELECT * FROM pg_stat_archiver"));
+              "ALTER SYSTEM SET fsync = on" + RELOAD));
 
   private MaintenanceChecks() {}
 

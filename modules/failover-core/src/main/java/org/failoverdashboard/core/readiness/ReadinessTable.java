@@ -40,6 +40,7 @@ public final class ReadinessTable {
               RegionChecks.ROWS,
               SynchronizedSlotChecks.ROWS,
               HookChecks.ROWS,
+              ArchiveChecks.ROWS,
               MaintenanceChecks.ROWS)
           .flatMap(List::stream)
           .toList();

@@ -178,6 +178,8 @@ public record ServerInspection(
     PREPARED,
     /** The WAL file that could not be archived, and since when. */
     ARCHIVE_FAILURE,
+    /** The WAL file that has waited too long for the archiver, and since when. */
+    ARCHIVE_DELAY,
     /** Why {@code primary_conninfo} cannot be turned towards another server. */
     UNREADABLE_UPSTREAM,
     /** Another failover manager, the evidence for it, and its command-line tool. */
@@ -219,6 +221,12 @@ public record ServerInspection(
 
   Optional<Fact> first(Kind kind) {
     return all(kind).findFirst();
+  }
+
+  /** Returns whether it archives WAL as a primary. */
+  public boolean archives() {
+    return List.of("on", "always").contains(setting("archive_mode"))
+        && (setting("archive_command").equals("true") || setting("archive_library").equals("true"));
   }
 
   public boolean inRecovery() {

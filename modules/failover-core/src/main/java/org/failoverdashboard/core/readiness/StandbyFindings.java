@@ -160,7 +160,7 @@ final class StandbyFindings {
   /** Lists the WAL features that the primary has and the standby lacks. */
   static Stream<String> missingWalFeatures(ServerInspection primary, ServerInspection standby) {
     return Stream.concat(
-        archives(primary) && !archives(standby)
+        primary.archives() && !standby.archives()
             ? Stream.of("WAL archiving would stop, which breaks point-in-time recovery")
             : Stream.empty(),
         decodes(primary) && !decodes(standby)
@@ -168,12 +168,6 @@ final class StandbyFindings {
                 "logical decoding would be unavailable, which stops subscribers and change"
                     + " data capture")
             : Stream.empty());
-  }
-
-  private static boolean archives(ServerInspection server) {
-    return Set.of("on", "always").contains(server.setting("archive_mode"))
-        && (server.setting("archive_command").equals("true")
-            || server.setting("archive_library").equals("true"));
   }
 
   private static boolean decodes(ServerInspection server) {

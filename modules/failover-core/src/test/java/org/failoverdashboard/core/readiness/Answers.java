@@ -16,6 +16,10 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.archive.ArchiveGap;
+import org.failoverdashboard.core.archive.ArchivePosition;
+import org.failoverdashboard.core.archive.BackfillMethod;
+import org.failoverdashboard.core.archive.WalFileNames;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
@@ -122,6 +126,14 @@ final class Answers {
     deploymentFacts =
         deploymentFacts.withHosts(
             new HostFacts(true, List.of(new HostCheck(node, subject, peer, status, "a detail"))));
+    return this;
+  }
+
+  Answers archiveGap(BackfillMethod method) {
+    ArchivePosition start = new ArchivePosition("beta", "1", 1, 5, false);
+    deploymentFacts =
+        deploymentFacts.withArchiveGaps(
+            List.of(new ArchiveGap(start, 8, new WalFileNames(16 << 20), 5, method)));
     return this;
   }
 

@@ -18,6 +18,7 @@ import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.archive.BackfillMethod;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
@@ -567,7 +568,12 @@ class ReadinessTableTest {
             "prepared-transaction alpha"),
         new Case(
             it -> it.says("beta", Kind.ARCHIVE_FAILURE, "0001", "yesterday", ""),
-            "archiving-fails beta"));
+            "archiving-fails beta"),
+        new Case(
+            it -> it.says("alpha", Kind.ARCHIVE_DELAY, "0001", "yesterday", ""),
+            "archiving-stalled alpha"),
+        new Case(it -> it.archiveGap(BackfillMethod.COMMAND), "archive-gap alpha"),
+        new Case(it -> it.archiveGap(BackfillMethod.NONE), "archive-gap-permanent alpha"));
   }
 
   /** All call themselves 15/main, and beta names its upstream otherwise than the inventory. */

@@ -25,6 +25,7 @@ import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.ArchiveGapService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.HostAccessService;
@@ -40,6 +41,8 @@ import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
+import org.failoverdashboard.failover.internal.archive.ArchiveGapStore;
+import org.failoverdashboard.failover.internal.archive.ArchiveMonitor;
 import org.failoverdashboard.failover.internal.clients.ClientRouter;
 import org.failoverdashboard.failover.internal.clients.RouteStore;
 import org.failoverdashboard.failover.internal.clients.RoutingContext;
@@ -131,6 +134,7 @@ public final class FailoverAssembly {
   private final ReadinessMonitor readiness;
   private volatile Consumer<ReadinessChanged> readinessListener = changed -> {};
   private final LogicalSlotReconciler logicalSlots;
+  private final ArchiveGapStore archiveGaps;
   private final ClientRouter clients;
   private final DrillSwitchback drillSwitchback;
   private final DefaultApprovalService approvals;
@@ -328,6 +332,12 @@ public final class FailoverAssembly {
             given.ids(),
             given.time(),
             repository::hasBegun);
+    this.archiveGaps =
+        new ArchiveGapStore(
+            given.database(), given.events(), emitter, Actor.observer(observer), given.time());
+    readiness.includeArchiveGaps(archiveGaps::gaps);
+    ArchiveMonitor archiveMonitor = archiveMonitor();
+    rejoinCommand.onOutput(archiveMonitor::readRejoinOutput);
     JobContext jobContext = jobContext();
     this.maintenanceJobs = new DefaultMaintenanceJobService(jobContext);
     JobExecutor jobExecutor =
@@ -348,6 +358,8 @@ public final class FailoverAssembly {
                 new Job("advance evacuations and failbacks", regionMoveExecutor::reconcile),
                 new Job("start scheduled switchovers", scheduler::reconcile),
                 new Job("read the pending operations", supervisorRegistry::dispatchOperations),
+                new Job("read the archive gaps", archiveGaps::refresh),
+                new Job("check the WAL archive", archiveMonitor::reconcile),
                 new Job("rejoin former primaries", rejoinCoordinator::reconcile),
                 new Job("run restarts and rebuilds", jobExecutor::reconcile),
                 new Job(
@@ -394,6 +406,7 @@ public final class FailoverAssembly {
         controlRegion
             .flatMap(region -> ControlPlacement.betterRegion(region, instances, primaryRegions()))
             .orElse(null),
+        List.of(),
         List.of(),
         List.of());
   }
@@ -524,6 +537,23 @@ public final class FailoverAssembly {
         .cluster(cluster)
         .ifPresent(it -> problems.addAll(loadBalancerPolls.problems(it.observations().cluster())));
     return problems;
+  }
+
+  private ArchiveMonitor archiveMonitor() {
+    return new ArchiveMonitor(
+        archiveGaps,
+        given.connections(),
+        given.monitors(),
+        readiness::archives,
+        observed -> snapshotFactory.snapshot(observed).circumstances().failoverRunning(),
+        lease,
+        (cluster, error) -> errors.failed("check the WAL archive", cluster, error),
+        given.threads(),
+        given.time());
+  }
+
+  public ArchiveGapService archiveGaps() {
+    return archiveGaps;
   }
 
   private RejoinCoordinator rejoiner() {

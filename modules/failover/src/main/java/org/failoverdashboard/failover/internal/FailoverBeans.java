@@ -20,6 +20,7 @@ import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
+import org.failoverdashboard.failover.api.ArchiveGapService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.HostAccessService;
@@ -157,6 +158,12 @@ class FailoverBeans {
   @Singleton
   ApprovalService approvals(FailoverAssembly failover) {
     return failover.approvals();
+  }
+
+  @Produces
+  @Singleton
+  ArchiveGapService archiveGaps(FailoverAssembly failover) {
+    return failover.archiveGaps();
   }
 
   @Produces

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -189,6 +190,12 @@ final class LabInstance implements AutoCloseable {
   /** Where people order that it acts on what another installation holds. */
   TakeoverService takeOvers() {
     return failover.takeOvers();
+  }
+
+  void dismissArchiveGap(String cluster, String reason) {
+    failover
+        .archiveGaps()
+        .dismiss(inventory.cluster(cluster).orElseThrow(), Actor.person("admin"), reason);
   }
 
   /** Reads the inventory now instead of within five seconds. */

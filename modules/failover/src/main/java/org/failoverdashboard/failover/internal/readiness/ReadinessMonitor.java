@@ -28,6 +28,7 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.FindingResolutions;
@@ -105,6 +106,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** The host checks that the last check of each cluster included. */
   private final Map<ClusterId, HostFacts> checkedHosts = new ConcurrentHashMap<>();
+
+  private volatile Function<ClusterId, List<ArchiveGap>> archiveGaps = _ -> List.of();
+
+  /** The archive gaps that the last check of each cluster included. */
+  private final Map<ClusterId, List<ArchiveGap>> checkedGaps = new ConcurrentHashMap<>();
 
   private final HostMonitor hosts;
   private final ServerInspector inspector;
@@ -200,6 +206,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     List<ClusterObserved> all = monitors.all();
     known.keySet().retainAll(all.stream().map(ReadinessMonitor::id).collect(Collectors.toSet()));
     checkedProblems.keySet().retainAll(known.keySet());
+    checkedGaps.keySet().retainAll(known.keySet());
     checkedHosts.keySet().retainAll(known.keySet());
     hosts.startDue(all.stream().map(ClusterObserved::observations).toList());
     Map<Boolean, List<ClusterObserved>> alone =
@@ -226,6 +233,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Known before = known.get(id(seen));
     return before == null
         || !clientProblems.apply(id(seen)).equals(checkedProblems.getOrDefault(id(seen), List.of()))
+        || !archiveGaps.apply(id(seen)).equals(checkedGaps.get(id(seen)))
         || !hosts.facts(seen.observations()).equals(checkedHosts.get(id(seen)))
         || !before.cluster().equals(seen.observations().cluster())
         || !ServerInspector.unavailableNodes(seen).containsAll(before.away())
@@ -316,6 +324,17 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return ownership(cluster).map(OwnershipResolver::servers).orElse(List.of()).stream()
         .map(ServerInspection::logicalSlots)
         .toList();
+  }
+
+  /** Sets the source of archive gaps, which must not block. */
+  public void includeArchiveGaps(Function<ClusterId, List<ArchiveGap>> source) {
+    archiveGaps = source;
+  }
+
+  /** Returns whether any node had WAL archiving configured at the last check. */
+  public boolean archives(ClusterId cluster) {
+    return ownership(cluster).map(OwnershipResolver::servers).orElse(List.of()).stream()
+        .anyMatch(ServerInspection::archives);
   }
 
   /** Drops the cached result, so that the cluster is checked again soon. */
@@ -444,12 +463,18 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         holds.test(seen, found) ? found : ownership(cluster, inspecting, entitling);
     List<ClientProblem> problems = clientProblems.apply(cluster.id());
     checkedProblems.put(cluster.id(), problems);
+    List<ArchiveGap> gaps = archiveGaps.apply(cluster.id());
+    checkedGaps.put(cluster.id(), gaps);
     HostFacts hostFacts = hosts.facts(seen.observations());
     checkedHosts.put(cluster.id(), hostFacts);
     Readiness checked =
         ReadinessTable.of(
             situation.apply(seen),
-            deploymentFacts.get().withClientProblems(problems).withHosts(hostFacts),
+            deploymentFacts
+                .get()
+                .withClientProblems(problems)
+                .withHosts(hostFacts)
+                .withArchiveGaps(gaps),
             acts,
             time.now());
     Optional<Readiness> last = latest(cluster.id());

@@ -273,6 +273,18 @@ final class ReadinessQueries {
       where not pg_is_in_recovery()
       """;
 
+  /** A command that hangs, or that crashes the archiver, leaves no failure in pg_stat_archiver. */
+  private static final String ARCHIVE_DELAY =
+      """
+      select 'ARCHIVE_DELAY', left(name, -length('.ready')), modification::text, ''
+      from pg_stat_archiver, (select * from pg_ls_archive_statusdir() where name like '%.ready'
+        order by modification, name limit 1) oldest
+      where current_setting('archive_mode') <> 'off'
+        and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
+        and (modification < now() - interval '10 minutes'
+          or greatest(modification, last_archived_time) < now() - interval '1 minute')
+      """;
+
   /**
    * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local
    * replication.
@@ -323,7 +335,7 @@ final class ReadinessQueries {
       ask(connection, FILE_SETTINGS, facts);
     }
     if (given(rights, "watch")) {
-      askOfFiles(connection, OLDEST_WAL, facts);
+      askOfFiles(connection, OLDEST_WAL + " union all " + ARCHIVE_DELAY, facts);
     }
     if (given(rights, PrivilegeQueries.ACCESS_RULES)) {
       askOfFiles(connection, ACCESS_RULES, facts);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -19,6 +20,7 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Request;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.hosts.HostScript;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
@@ -64,6 +66,7 @@ public final class RejoinCommand {
   private final ReportStore reports;
   private final Duration limit;
   private final Time time;
+  private volatile BiConsumer<ClusterId, String> outputListener = (_, _) -> {};
 
   /**
    * @param template blank if no command is configured
@@ -77,6 +80,11 @@ public final class RejoinCommand {
         template.isBlank() ? List.of() : Arrays.stream(template.strip().split("\\s+")).toList();
     this.limit = limit;
     this.time = time;
+  }
+
+  /** Sets the listener for the final messages of every rejoin and rebuild. */
+  public void onOutput(BiConsumer<ClusterId, String> listener) {
+    outputListener = listener;
   }
 
   /** Runs it each time in a thread of its own. */
@@ -232,6 +240,7 @@ public final class RejoinCommand {
             ? hostScript.run(request.node(), arguments, limit, proceed, printed::append)
             : CommandRunner.stream(arguments, limit, proceed, printed::append, time);
     String output = printed.finish();
+    outputListener.accept(request.cluster().id(), output);
     if (result.exitCode() == null) {
       return new Result(false, "it " + result.outcome());
     }

@@ -1,0 +1,46 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.api.Severity.WARNING;
+import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+
+import java.time.Duration;
+import java.util.List;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+
+/** Alerts about WAL that does not reach the archive. */
+final class ArchiveAlerts {
+  static final String ARCHIVING_FAILS = "archiving-fails";
+  static final String GAP = "archive-gap";
+
+  /** A former primary that is still reachable usually closes the gap within this time. */
+  private static final Duration REJOIN_TIME = Duration.ofSeconds(30);
+
+  static final List<AlertRule> ROWS =
+      List.of(
+          new AlertRule(
+              ARCHIVING_FAILS,
+              WARNING,
+              ONE_MINUTE,
+              "a server's archiver fails, hangs or is 10 minutes behind",
+              "WAL is archived again",
+              "WAL accumulates on the server, and backups cannot be recovered to the present. Check archive_command and the server log.",
+              finding("archiving-fails", "archiving-stalled")),
+          new AlertRule(
+              GAP,
+              WARNING,
+              REJOIN_TIME,
+              "WAL from before a promotion may be missing from the archive",
+              "the WAL is archived, or a user dismisses the gap",
+              "Run the SQL from the cluster page before the primary removes the WAL. If it is already gone, take a new full backup and dismiss the gap.",
+              finding("archive-gap-permanent", "archive-gap")));
+
+  private ArchiveAlerts() {}
+
+  /** An archiver that could not be inspected has not necessarily recovered. */
+  static boolean isArchiverKnown(ClusterAlertFacts cluster) {
+    return cluster.readiness() != null
+        && (cluster.diagnosis().primaryResponds()
+            || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING);
+  }
+}

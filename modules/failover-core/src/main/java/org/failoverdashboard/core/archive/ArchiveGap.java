@@ -1,0 +1,62 @@
+package org.failoverdashboard.core.archive;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The WAL files of an ended timeline that may be missing from the archive.
+ *
+ * @param end the first segment after the gap
+ * @param oldestRetained the timeline's oldest segment that the current primary has
+ * @param method how the current primary can archive them
+ */
+public record ArchiveGap(
+    ArchivePosition start,
+    long end,
+    WalFileNames names,
+    long oldestRetained,
+    BackfillMethod method) {
+  boolean isEmpty() {
+    return start.segment() >= end && !start.historyPending();
+  }
+
+  ArchiveGap withRange(ArchivePosition newStart, long newEnd) {
+    return new ArchiveGap(newStart, newEnd, names, oldestRetained, method);
+  }
+
+  String fileName(long segment) {
+    return names.name(start.timeline(), segment);
+  }
+
+  /** Returns the part that the current primary can archive. History files are never removed. */
+  public Optional<ArchiveGap> repairable() {
+    return Optional.of(withRange(start.advance(oldestRetained, false), end))
+        .filter(part -> method != BackfillMethod.NONE && !part.isEmpty());
+  }
+
+  /** Returns the part that the current primary cannot archive. */
+  public Optional<ArchiveGap> unrepairable() {
+    return method == BackfillMethod.NONE
+        ? Optional.of(this)
+        : Optional.of(
+                withRange(start.advance(start.segment(), true), Math.min(end, oldestRetained)))
+            .filter(part -> !part.isEmpty());
+  }
+
+  /** Names the files, with a range for several segments. */
+  public String files() {
+    List<String> parts = new ArrayList<>();
+    if (start.historyPending()) {
+      parts.add(WalFileNames.history(start.timeline()));
+    }
+    long count = end - start.segment();
+    if (count == 1) {
+      parts.add(fileName(start.segment()));
+    } else if (count > 1) {
+      parts.add(
+          "%s to %s (%d segments)".formatted(fileName(start.segment()), fileName(end - 1), count));
+    }
+    return String.join(" and ", parts);
+  }
+}

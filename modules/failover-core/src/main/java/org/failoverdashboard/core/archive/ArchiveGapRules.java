@@ -1,0 +1,147 @@
+package org.failoverdashboard.core.archive;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and closes gaps in a cluster's WAL archive, from one sample of its servers.
+ *
+ * <p>With archive_mode=on, a promoted standby archives only its own timeline (PostgreSQL manual,
+ * "Continuous Archiving in Standby"). That timeline's first segment repeats the start of the
+ * segment with the fork, so a gap ends before that segment, and its .partial file is not needed.
+ *
+ * @param history the primary's timeline history; null if unknown
+ * @param others former primaries that respond
+ */
+public record ArchiveGapRules(
+    ArchiverState primary,
+    @Nullable TimelineHistory history,
+    List<ArchiverState> others,
+    @Nullable ArchiveConfirmation confirmation) {
+  /**
+   * The state to store, and what has changed.
+   *
+   * @param position null if the primary does not archive
+   */
+  public record Result(
+      @Nullable ArchivePosition position,
+      List<ArchiveGap> open,
+      List<ArchiveGap> found,
+      List<ArchiveGap> closed) {}
+
+  public Result apply(@Nullable ArchivePosition previous, List<ArchiveGap> known) {
+    ArchivePosition current = primary.position();
+    if (current == null) {
+      return new Result(previous, known, List.of(), List.of());
+    }
+    List<ArchiveGap> found =
+        previous == null ? List.of() : remaining(gapsBetween(previous, current));
+    return new Result(
+        primary.archives() ? current : null,
+        Stream.concat(remaining(known).stream(), found.stream()).toList(),
+        found,
+        known.stream().filter(gap -> narrow(gap).isEmpty()).toList());
+  }
+
+  private List<ArchiveGap> remaining(List<ArchiveGap> gaps) {
+    return gaps.stream().map(this::narrow).filter(gap -> !gap.isEmpty()).toList();
+  }
+
+  /** A timeline that began and ended between two samples counts as not archived at all. */
+  private List<ArchiveGap> gapsBetween(ArchivePosition previous, ArchivePosition current) {
+    if (!previous.systemIdentifier().equals(current.systemIdentifier())
+        || previous.timeline() >= current.timeline()
+        || (primary.archives() && primary.archivesAsStandby())) {
+      return List.of();
+    }
+    List<ArchiveGap> gaps = new ArrayList<>();
+    long first = previous.segment();
+    for (Map.Entry<Integer, Long> fork :
+        forks(previous.timeline(), current.timeline()).entrySet()) {
+      int timeline = fork.getKey();
+      if (timeline >= previous.timeline()) {
+        ArchivePosition start =
+            timeline == previous.timeline()
+                ? previous
+                : new ArchivePosition("", current.systemIdentifier(), timeline, first, true);
+        gaps.add(new ArchiveGap(start, fork.getValue(), primary.names(), 0, primary.method()));
+      }
+      first = fork.getValue();
+    }
+    return gaps;
+  }
+
+  /**
+   * Returns the segment in which each timeline ended, in order. Without the history, the next
+   * timeline's oldest file is an upper bound.
+   */
+  private Map<Integer, Long> forks(int from, int current) {
+    Map<Integer, Long> forks = new TreeMap<>();
+    if (history != null && history.timeline() == current) {
+      history
+          .ended()
+          .forEach(ended -> forks.put(ended.timeline(), primary.names().segment(ended.at())));
+      return forks;
+    }
+    int parent = from;
+    for (Map.Entry<Integer, Long> oldest :
+        new TreeMap<>(primary.oldestSegments()).subMap(from, false, current, true).entrySet()) {
+      forks.put(parent, oldest.getValue());
+      parent = oldest.getKey();
+    }
+    return forks;
+  }
+
+  private ArchiveGap narrow(ArchiveGap gap) {
+    ArchivePosition start = gap.start();
+    if (!start.systemIdentifier().equals(primary.systemIdentifier())) {
+      return new ArchiveGap(start, gap.end(), gap.names(), gap.end(), primary.method());
+    }
+    for (ArchiverState server : others) {
+      start = advanceByFormerPrimary(start, server);
+    }
+    if (confirmation != null && confirmation.timeline() == start.timeline()) {
+      start = start.advance(gap.names().segment(confirmation.before()), true);
+    }
+    long first = start.segment();
+    long end = gap.end();
+    while (first < end && primary.backfilled().contains(gap.fileName(first))) {
+      first++;
+    }
+    while (first < end && primary.backfilled().contains(gap.fileName(end - 1))) {
+      end--;
+    }
+    return new ArchiveGap(
+        start.advance(first, primary.backfilled().contains(WalFileNames.history(start.timeline()))),
+        end,
+        gap.names(),
+        Math.max(first, primary.oldestSegments().getOrDefault(start.timeline(), end)),
+        primary.method());
+  }
+
+  /** A server archives its own timeline in order, beginning with the history file. */
+  private static ArchivePosition advanceByFormerPrimary(
+      ArchivePosition start, ArchiverState server) {
+    if (!server.archives()
+        || !server.node().equals(start.node())
+        || !server.systemIdentifier().equals(start.systemIdentifier())) {
+      return start;
+    }
+    ArchivePosition position = server.position();
+    if (position != null && position.timeline() == start.timeline()) {
+      return start.advance(position.segment(), !position.historyPending());
+    }
+    // The statistics survive the clean restart that makes it a standby.
+    String last = server.lastArchived();
+    return !server.archivesAsStandby()
+            && WalFileNames.isSegment(last)
+            && WalFileNames.timeline(last) == start.timeline()
+        ? start.advance(server.names().segment(last) + 1, true)
+        : start;
+  }
+}

@@ -1,0 +1,15 @@
+package org.failoverdashboard.failover.api;
+
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.jspecify.annotations.Nullable;
+
+/** Lets a user end the report of a possible gap in the WAL archive. */
+public interface ArchiveGapService {
+  /**
+   * Dismisses all gaps of the cluster. The archive is not changed.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if there is none
+   */
+  void dismiss(Cluster cluster, Actor actor, @Nullable String reason);
+}

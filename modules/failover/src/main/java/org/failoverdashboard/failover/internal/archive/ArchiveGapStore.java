@@ -1,0 +1,287 @@
+package org.failoverdashboard.failover.internal.archive;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.archive.ArchiveGap;
+import org.failoverdashboard.core.archive.ArchiveGapRules;
+import org.failoverdashboard.core.archive.ArchivePosition;
+import org.failoverdashboard.core.archive.BackfillMethod;
+import org.failoverdashboard.core.archive.WalFileNames;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.ArchiveGapService;
+import org.failoverdashboard.failover.internal.repository.ControlSql;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
+
+/** Stores each cluster's archive position and gaps, in one transaction with their events. */
+public final class ArchiveGapStore implements ArchiveGapService {
+  /** A lock on the cluster's row could delay a failover. */
+  private static final String LOCK =
+      "select pg_advisory_xact_lock(hashtext('archive_gap'), hashtext(?::text))";
+
+  private static final String SAVE_POSITION =
+      """
+      insert into archive_position
+        (cluster_id, node, system_identifier, timeline, segment, history_pending)
+      values (?, ?, ?, ?, ?, ?)
+      on conflict (cluster_id) do update
+      set node = excluded.node, system_identifier = excluded.system_identifier,
+        timeline = excluded.timeline, segment = excluded.segment,
+        history_pending = excluded.history_pending
+      """;
+
+  private static final String DELETE_POSITION = "delete from archive_position where cluster_id = ?";
+
+  private static final String SAVE_GAP =
+      """
+      insert into archive_gap (cluster_id, node, system_identifier, timeline, segment,
+        history_pending, end_segment, segment_bytes, oldest_retained, method, ordinal)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      """;
+
+  private static final String INCIDENT =
+      """
+      select incident_id from failover
+      where cluster_id = ? and old_timeline = ? and state <> 'ABANDONED' order by term desc limit 1
+      """;
+
+  private final DataSource database;
+  private final EventStore events;
+  private final EventEmitter emitter;
+  private final Actor instance;
+  private final Time time;
+  private volatile Map<ClusterId, List<ArchiveGap>> gaps = Map.of();
+
+  public ArchiveGapStore(
+      DataSource database, EventStore events, EventEmitter emitter, Actor instance, Time time) {
+    this.database = database;
+    this.events = events;
+    this.emitter = emitter;
+    this.instance = instance;
+    this.time = time;
+  }
+
+  /** Returns the gaps as of the last {@link #refresh}, without blocking. */
+  public List<ArchiveGap> gaps(ClusterId cluster) {
+    return gaps.getOrDefault(cluster, List.of());
+  }
+
+  public void refresh() throws SQLException {
+    Map<ClusterId, List<ArchiveGap>> stored = new HashMap<>();
+    Sql.each(
+        database,
+        "select * from archive_gap order by ordinal",
+        row -> stored.computeIfAbsent(clusterId(row), _ -> new ArrayList<>()).add(gap(row)));
+    gaps = stored;
+  }
+
+  Map<ClusterId, ArchivePosition> positions() throws SQLException {
+    Map<ClusterId, ArchivePosition> stored = new HashMap<>();
+    Sql.each(
+        database,
+        "select * from archive_position",
+        row -> stored.put(clusterId(row), position(row)));
+    return stored;
+  }
+
+  void deletePosition(ClusterId cluster) throws SQLException {
+    Sql.update(database, DELETE_POSITION, cluster.value());
+  }
+
+  void update(Cluster cluster, ArchiveGapRules rules) throws SQLException {
+    ControlSql.transaction(database, connection -> update(connection, cluster, rules))
+        .forEach(emitter::publish);
+  }
+
+  private List<DomainEvent> update(Connection connection, Cluster cluster, ArchiveGapRules rules)
+      throws SQLException {
+    UUID id = cluster.id().value();
+    List<ArchiveGap> known = lockGaps(connection, id);
+    ArchivePosition previous =
+        Sql.first(
+            connection,
+            "select * from archive_position where cluster_id = ?",
+            ArchiveGapStore::position,
+            id);
+    ArchiveGapRules.Result result = rules.apply(previous, known);
+    if (!Objects.equals(previous, result.position())) {
+      savePosition(connection, id, result.position());
+    }
+    if (!known.equals(result.open())) {
+      saveGaps(connection, id, result.open());
+    }
+    List<DomainEvent> changes = new ArrayList<>();
+    for (ArchiveGap gap : result.found()) {
+      String advice =
+          gap.unrepairable().isEmpty()
+              ? "The cluster page has the SQL that archives this WAL from %s"
+              : "%s cannot archive all of this WAL, so take a new full backup";
+      changes.add(
+          record(
+              connection,
+              cluster,
+              gap,
+              "cluster.archive_gap_found",
+              instance,
+              "the WAL archive may lack "
+                  + gap.files()
+                  + ". "
+                  + advice.formatted(rules.primary().node())));
+    }
+    for (ArchiveGap gap : result.closed()) {
+      changes.add(
+          record(
+              connection,
+              cluster,
+              gap,
+              "cluster.archive_gap_closed",
+              instance,
+              "the WAL archive now has " + gap.files()));
+    }
+    return changes;
+  }
+
+  @Override
+  public void dismiss(Cluster cluster, Actor actor, @Nullable String reason) {
+    String validated = ReasonValidator.required(reason);
+    try {
+      ControlSql.transaction(database, connection -> dismiss(connection, cluster, actor, validated))
+          .forEach(emitter::publish);
+      refresh();
+    } catch (SQLException failure) {
+      throw ControlSql.unavailable(failure);
+    }
+  }
+
+  private List<DomainEvent> dismiss(
+      Connection connection, Cluster cluster, Actor actor, String reason) throws SQLException {
+    List<DomainEvent> changes = new ArrayList<>();
+    for (ArchiveGap gap : lockGaps(connection, cluster.id().value())) {
+      changes.add(record(connection, cluster, gap, "cluster.archive_gap_dismissed", actor, reason));
+    }
+    if (changes.isEmpty()) {
+      throw new InventoryConflictException(
+          "", "Cluster " + cluster.name() + " has no archive gap to dismiss.");
+    }
+    saveGaps(connection, cluster.id().value(), List.of());
+    return changes;
+  }
+
+  private DomainEvent record(
+      Connection connection,
+      Cluster cluster,
+      ArchiveGap gap,
+      String type,
+      Actor actor,
+      String reason)
+      throws SQLException {
+    int timeline = gap.start().timeline();
+    UUID incident =
+        Sql.first(
+            connection,
+            INCIDENT,
+            row -> row.getObject(1, UUID.class),
+            cluster.id().value(),
+            timeline);
+    DomainEvent event =
+        new DomainEvent(
+            emitter.newId(),
+            DomainEvent.clusterStream(cluster.name()),
+            type,
+            time.now(),
+            actor,
+            incident,
+            reason,
+            Map.of("timeline", timeline, "files", gap.files()));
+    events.append(connection, List.of(event));
+    return event;
+  }
+
+  private static List<ArchiveGap> lockGaps(Connection connection, UUID cluster)
+      throws SQLException {
+    Sql.call(connection, LOCK, cluster);
+    return Sql.list(
+        connection,
+        "select * from archive_gap where cluster_id = ? order by ordinal",
+        ArchiveGapStore::gap,
+        cluster);
+  }
+
+  private static void savePosition(
+      Connection connection, UUID cluster, @Nullable ArchivePosition position) throws SQLException {
+    if (position == null) {
+      Sql.update(connection, DELETE_POSITION, cluster);
+    } else {
+      Sql.update(
+          connection,
+          SAVE_POSITION,
+          cluster,
+          position.node(),
+          position.systemIdentifier(),
+          position.timeline(),
+          position.segment(),
+          position.historyPending());
+    }
+  }
+
+  private static void saveGaps(Connection connection, UUID cluster, List<ArchiveGap> open)
+      throws SQLException {
+    Sql.update(connection, "delete from archive_gap where cluster_id = ?", cluster);
+    for (int i = 0; i < open.size(); i++) {
+      ArchiveGap gap = open.get(i);
+      ArchivePosition start = gap.start();
+      Sql.update(
+          connection,
+          SAVE_GAP,
+          cluster,
+          start.node(),
+          start.systemIdentifier(),
+          start.timeline(),
+          start.segment(),
+          start.historyPending(),
+          gap.end(),
+          gap.names().segmentBytes(),
+          gap.oldestRetained(),
+          gap.method().name(),
+          i);
+    }
+  }
+
+  private static ClusterId clusterId(ResultSet row) throws SQLException {
+    return new ClusterId(row.getObject("cluster_id", UUID.class));
+  }
+
+  private static ArchivePosition position(ResultSet row) throws SQLException {
+    return new ArchivePosition(
+        row.getString("node"),
+        row.getString("system_identifier"),
+        row.getInt("timeline"),
+        row.getLong("segment"),
+        row.getBoolean("history_pending"));
+  }
+
+  private static ArchiveGap gap(ResultSet row) throws SQLException {
+    return new ArchiveGap(
+        position(row),
+        row.getLong("end_segment"),
+        new WalFileNames(row.getLong("segment_bytes")),
+        row.getLong("oldest_retained"),
+        BackfillMethod.valueOf(row.getString("method")));
+  }
+}

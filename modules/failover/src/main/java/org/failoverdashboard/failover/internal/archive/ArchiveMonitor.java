@@ -1,0 +1,201 @@
+package org.failoverdashboard.failover.internal.archive;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.archive.ArchiveConfirmation;
+import org.failoverdashboard.core.archive.ArchiveGap;
+import org.failoverdashboard.core.archive.ArchiveGapRules;
+import org.failoverdashboard.core.archive.ArchivePosition;
+import org.failoverdashboard.core.archive.ArchiverState;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Samples the archiver of each primary on the leader instance, and applies {@link ArchiveGapRules}.
+ * It reacts to a new timeline, whatever promoted the server. It uses its own threads and
+ * connections, and pauses during a failover.
+ */
+public final class ArchiveMonitor {
+  private static final System.Logger LOG = System.getLogger(ArchiveMonitor.class.getName());
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private record Attempt(int timeline, long nanos) {}
+
+  private final ArchiveGapStore store;
+  private final NodeConnections connections;
+  private final MonitoringService monitors;
+  private final Predicate<ClusterId> archives;
+  private final Predicate<ClusterObserved> failoverRunning;
+  private final Leadership leadership;
+  private final BiConsumer<String, Exception> errors;
+  private final ThreadFactory threads;
+  private final Time time;
+  private final Map<ClusterId, Attempt> attempts = new ConcurrentHashMap<>();
+  private final Map<ClusterId, ArchiveConfirmation> confirmations = new ConcurrentHashMap<>();
+  private final Set<ClusterId> running = ConcurrentHashMap.newKeySet();
+
+  /** Leaves the control database's other connections to failovers. */
+  private final Semaphore storeAccess = new Semaphore(1, true);
+
+  /**
+   * @param archives whether the last readiness check found archiving configured
+   * @param errors receives the cluster's name and the failure
+   */
+  public ArchiveMonitor(
+      ArchiveGapStore store,
+      NodeConnections connections,
+      MonitoringService monitors,
+      Predicate<ClusterId> archives,
+      Predicate<ClusterObserved> failoverRunning,
+      Leadership leadership,
+      BiConsumer<String, Exception> errors,
+      ThreadFactory threads,
+      Time time) {
+    this.store = store;
+    this.connections = connections;
+    this.monitors = monitors;
+    this.archives = archives;
+    this.failoverRunning = failoverRunning;
+    this.leadership = leadership;
+    this.errors = errors;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  /** Keeps a confirmation for the next sample, because the gap may not be stored yet. */
+  public void readRejoinOutput(ClusterId cluster, String output) {
+    ArchiveConfirmation.find(output)
+        .ifPresent(confirmation -> {
+          confirmations.put(cluster, confirmation);
+          attempts.remove(cluster);
+        });
+  }
+
+  /** Starts the samples that are due, without waiting for them. */
+  public void reconcile() throws SQLException {
+    if (!leadership.leading()) {
+      return;
+    }
+    attempts.values().removeIf(attempt -> time.nanoTime() - attempt.nanos() >= INTERVAL.toNanos());
+    Map<ClusterId, ArchivePosition> positions = store.positions();
+    for (ClusterObserved observed : monitors.all()) {
+      ClusterId id = observed.observations().cluster().id();
+      ArchivePosition previous = positions.get(id);
+      if (previous != null && observed.diagnosis().kind() == Diagnosis.Kind.FOLLOWING) {
+        // Another cluster writes and archives the next timelines.
+        store.deletePosition(id);
+      } else if (previous != null
+          || !store.gaps(id).isEmpty()
+          || (!observed.observations().others().isEmpty() && archives.test(id))) {
+        observed
+            .observations()
+            .primary()
+            .ifPresent(primary -> startIfDue(observed, primary, previous));
+      }
+    }
+  }
+
+  private void startIfDue(
+      ClusterObserved observed, NodeObservations primary, @Nullable ArchivePosition previous) {
+    Cluster cluster = observed.observations().cluster();
+    ServerState state = primary.current().orElse(null);
+    Attempt last = attempts.get(cluster.id());
+    if (state == null
+        || state.inRecovery()
+        || (last != null && last.timeline() == state.timeline())
+        || failoverRunning.test(observed)
+        || !running.add(cluster.id())) {
+      return;
+    }
+    attempts.put(cluster.id(), new Attempt(state.timeline(), time.nanoTime()));
+    Thread thread =
+        threads.newThread(() -> {
+          try {
+            sample(observed.observations(), primary, previous);
+          } catch (SQLException | RuntimeException failure) {
+            errors.accept(cluster.name(), failure);
+          } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+          } finally {
+            running.remove(cluster.id());
+          }
+        });
+    thread.setName("archive-" + cluster.name());
+    thread.start();
+  }
+
+  private void sample(
+      ClusterObservations observations,
+      NodeObservations primary,
+      @Nullable ArchivePosition previous)
+      throws SQLException, InterruptedException {
+    ClusterId id = observations.cluster().id();
+    // Former primaries come first, because a rejoin is about to stop them.
+    List<ArchiverState> others = readFormerPrimaries(observations, previous);
+    ArchiverState state = read(primary.node());
+    storeAccess.acquire();
+    try {
+      ArchiveConfirmation confirmation = confirmations.get(id);
+      store.update(
+          observations.cluster(),
+          new ArchiveGapRules(state, primary.history(), others, confirmation));
+      if (confirmation != null) {
+        confirmations.remove(id, confirmation);
+      }
+    } finally {
+      storeAccess.release();
+    }
+  }
+
+  private List<ArchiverState> readFormerPrimaries(
+      ClusterObservations observations, @Nullable ArchivePosition previous) {
+    Set<String> names =
+        Stream.concat(
+                Stream.ofNullable(previous),
+                store.gaps(observations.cluster().id()).stream().map(ArchiveGap::start))
+            .map(ArchivePosition::node)
+            .collect(Collectors.toSet());
+    List<ArchiverState> states = new ArrayList<>();
+    for (NodeObservations other : observations.others()) {
+      if (names.contains(other.node().name()) && other.current().isPresent()) {
+        try {
+          states.add(read(other.node()));
+        } catch (SQLException failure) {
+          LOG.log(
+              System.Logger.Level.DEBUG,
+              "Cannot read the archiver of " + other.node().name(),
+              failure);
+        }
+      }
+    }
+    return states;
+  }
+
+  private ArchiverState read(Node node) throws SQLException {
+    return connections.withNewConnection(
+        node, TIMEOUT, connection -> ArchiverQueries.read(connection, node.name()));
+  }
+}

@@ -1,0 +1,237 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.embedded.EmbeddedServerException;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.SqlClient;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Promotions while WAL waits for the archiver, with the privileges of roles.sql. */
+@Timeout(240)
+@Tag("slow")
+@Tag("fault")
+class WalArchiveIT {
+  private static final String IDLE =
+      "select count(*) = 0 from pg_ls_archive_statusdir() where name like '%.ready'";
+
+  @TempDir private Path directory;
+
+  @Test
+  void pointInTimeRecoveryCrossesAFailoverOnlyAfterTheBackfill() throws Exception {
+    PgBackRest repository = new PgBackRest(archive());
+    try (FaultLab lab = start(FaultLab.plan().installedIn(PgBackRest.POSTGRES))) {
+      LabNode former = lab.primary();
+      repository.createStanza(former);
+      lab.cluster.nodes().forEach(node -> archiveWith(node, repository.archiveCommand()));
+      repository.backUp(former);
+      archiveWith(former, "sleep 600");
+      String first = writeSegment(former);
+      String last = writeSegment(former);
+      assertThat(finding(lab, "archiving-stalled")).isEmpty();
+      Files.setLastModifiedTime(
+          former.server().dataDirectory().resolve("pg_wal/archive_status/" + first + ".ready"),
+          FileTime.from(lab.time.now().minusSeconds(700)));
+      assertThat(awaitFinding(lab, "archiving-stalled").consequence()).contains(first);
+
+      LabNode promoted = failOver(lab);
+      Finding gap = awaitFinding(lab, "archive-gap");
+      assertThat(gap.node()).isEqualTo(promoted.name());
+      assertThat(gap.consequence()).contains(" to " + last);
+      assertThat(lab.leader().events())
+          .filteredOn(event -> event.type().equals("cluster.archive_gap_found"))
+          .singleElement()
+          .matches(event -> event.incident() != null);
+      writeSegment(promoted);
+      lab.execute(promoted, "select pg_create_restore_point('target')");
+      writeSegment(promoted);
+      lab.await("the new timeline is archived", () -> SqlClient.on(promoted).holds(IDLE));
+      try (PostgresServer restored = repository.restore(promoted, "before", "target")) {
+        assertThatThrownBy(restored::start).isInstanceOf(EmbeddedServerException.class);
+        assertThat(restored.settings().log())
+            .content()
+            .contains("recovery ended before configured recovery target was reached");
+      }
+
+      lab.execute(promoted, Objects.requireNonNull(gap.statement()));
+      awaitClosed(lab);
+      try (PostgresServer restored = repository.restore(promoted, "after", "target")) {
+        restored.start();
+        assertThat(SqlClient.on(restored, "postgres").number("select count(*) from archived"))
+            .isEqualTo(3);
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void refusedDuplicateBlocksNothingAndCanBeDismissedOnANewLeader() throws Exception {
+    try (FaultLab lab = start(FaultLab.plan())) {
+      LabNode former = lab.primary();
+      for (LabNode standby : lab.standbys()) {
+        archiveWith(standby, copyCommand());
+      }
+      String duplicate = writeSegment(former);
+      String missing = writeSegment(former);
+      Files.copy(
+          former.server().dataDirectory().resolve("pg_wal/" + duplicate),
+          archive().resolve(duplicate));
+      awaitFinding(lab, "archiving-fails");
+      LabNode promoted = failOver(lab);
+      lab.execute(promoted, Objects.requireNonNull(awaitFinding(lab, "archive-gap").statement()));
+      assertThat(archive().resolve(missing))
+          .hasSameBinaryContentAs(former.server().dataDirectory().resolve("pg_wal/" + missing));
+
+      InProcessInstance earlier = lab.leader();
+      InProcessInstance next = lab.join("two");
+      earlier.observer().standsAside(true);
+      lab.await("the new instance leads", () -> next.name().equals(lab.room.leader()));
+      lab.await(
+          "the gap ends at the duplicate",
+          () ->
+              finding(lab, "archive-gap")
+                  .filter(it ->
+                      it.consequence().contains(duplicate) && !it.consequence().contains(missing))
+                  .isPresent());
+      assertThat(SqlClient.on(promoted).holds(IDLE)).isTrue();
+
+      lab.execute(
+          promoted,
+          "alter system set wal_keep_size = 0",
+          "alter system set max_slot_wal_keep_size = 0",
+          "select pg_reload_conf()");
+      lab.await(
+          "a checkpoint removes the WAL",
+          () -> {
+            lab.execute(promoted, "checkpoint");
+            return finding(lab, "archive-gap").isEmpty();
+          });
+      assertThat(awaitFinding(lab, "archive-gap-permanent").consequence())
+          .contains(duplicate, "no longer has");
+      next.observer().dismissArchiveGap(FaultLab.CLUSTER, "took a full backup");
+      lab.await("the finding ends", () -> finding(lab, "archive-gap-permanent").isEmpty());
+      assertThatThrownBy(() -> next.observer().dismissArchiveGap(FaultLab.CLUSTER, "again"))
+          .hasMessageContaining("no archive gap");
+      assertThat(lab.told("cluster.archive_gap_found")).hasSize(1);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void returningPrimaryClosesTheGapOfAnExternalPromotion() throws Exception {
+    try (FaultLab lab =
+        start(
+            FaultLab.plan()
+                .nodes("eu", "us")
+                .asynchronous()
+                .policy(Policies.with(Policies.quick(), "automatic_failover", false)))) {
+      LabNode former = lab.primary();
+      LabNode standby = lab.standbys().getFirst();
+      archiveWith(standby, copyCommand());
+      String missing = writeSegment(former);
+      awaitStoredPosition(lab);
+      former.server().stop(PostgresServer.StopMode.FAST);
+      lab.execute(standby, "select pg_promote()");
+      lab.awaitFailoverFrom(former);
+      awaitFinding(lab, "archive-gap");
+
+      former.server().start("-c", "archive_command=" + copyCommand());
+      awaitClosed(lab);
+      assertThat(archive().resolve(missing)).exists();
+    }
+  }
+
+  private Path archive() throws IOException {
+    return Files.createDirectories(directory.resolve("archive"));
+  }
+
+  private String copyCommand() throws IOException {
+    return "test ! -f \"DIR/%f\" && cp %p \"DIR/%f\" # 100%%".replace("DIR", archive().toString());
+  }
+
+  /** Starts servers whose archivers fail. */
+  private FaultLab start(FaultLab.Plan plan) throws IOException, SQLException {
+    ProcessUser.detect().chown(archive());
+    return plan.observers("one")
+        .parameters(
+            Map.of(
+                "archive_mode",
+                "on",
+                "archive_command",
+                "false",
+                "unix_socket_directories",
+                archive().toString()))
+        .setUp(cluster ->
+            SqlClient.on(cluster.primary().orElseThrow()).execute("create table archived (id int)"))
+        .start(directory);
+  }
+
+  private static void archiveWith(LabNode node, String command) {
+    SqlClient sql = SqlClient.on(node);
+    sql.execute("alter system set archive_command = '" + command + "'", "select pg_reload_conf()");
+    Eventually.holds(
+        () -> "the reload", FaultLab.LIMIT, () -> command.equals(sql.text("show archive_command")));
+  }
+
+  /** Inserts a row, completes its segment and returns the segment's name. */
+  private static String writeSegment(LabNode primary) {
+    SqlClient.on(primary).execute("insert into archived values (1)");
+    return FaultLab.text(primary, "select pg_walfile_name(pg_switch_wal())");
+  }
+
+  private static void awaitStoredPosition(FaultLab lab) {
+    lab.await(
+        "the archive position is stored",
+        () -> !lab.room.texts("select node from archive_position").isEmpty());
+  }
+
+  private static LabNode failOver(FaultLab lab) {
+    awaitStoredPosition(lab);
+    lab.awaitWrite();
+    LabNode former = lab.primary();
+    former.server().killHost();
+    return lab.awaitFailoverFrom(former);
+  }
+
+  private static void awaitClosed(FaultLab lab) {
+    lab.await(
+        "the gap is closed",
+        () ->
+            !lab.told("cluster.archive_gap_closed").isEmpty()
+                && finding(lab, "archive-gap").isEmpty());
+  }
+
+  private static Finding awaitFinding(FaultLab lab, String check) {
+    lab.await("the finding " + check, () -> finding(lab, check).isPresent());
+    return finding(lab, check).orElseThrow();
+  }
+
+  private static Optional<Finding> finding(FaultLab lab, String check) {
+    InProcessInstance leader = lab.leader();
+    try {
+      return leader.observer().readying().now(leader.view().id()).stream()
+          .flatMap(readiness -> readiness.findings().stream())
+          .filter(finding -> finding.check().equals(check))
+          .findFirst();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(interrupted);
+    }
+  }
+}
