@@ -82,11 +82,12 @@ function arrange(element, nodes) {
 const sameSign = (a, b) => a === b || (Array.isArray(a) && Array.isArray(b) && a.every((part, at) => part === b[at]));
 
 function align(parent, wanted) {
+  // Siblings can share a key, as two findings of one check do. They are matched in order.
   const keyed = new Map();
-  for (const child of parent.children) if (child.dataset?.key) keyed.set(child.dataset.key, child);
+  for (const child of parent.children) if (child.dataset?.key) keyed.set(child.dataset.key, [...(keyed.get(child.dataset.key) ?? []), child]);
   let here = parent.firstChild;
   for (const next of [...wanted.childNodes]) {
-    const same = next.dataset?.key ? keyed.get(next.dataset.key) : alike(here, next) ? here : null;
+    const same = next.dataset?.key ? keyed.get(next.dataset.key)?.shift() : alike(here, next) ? here : null;
     if (!same) {
       parent.insertBefore(next, here);
       continue;

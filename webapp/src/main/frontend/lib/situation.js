@@ -14,6 +14,7 @@ const URGENT = {
   "standby-diverged": "Standby diverged",
   "wal-gone": "Standby lacks WAL",
   "logical-consumers-blocked": "Logical consumers blocked",
+  "archive-gap": "Possible archive gap",
   "host-access": "Host check failed",
   "host-script": "Host check failed",
   "host-sudo": "Host check failed",
@@ -21,6 +22,13 @@ const URGENT = {
   "rewind-login": "Login failed",
   "load-balancer-incomplete": "Load balancer incomplete",
 };
+/** Findings that also need an operator, but can wait until the cluster is protected again. */
+const IMPORTANT = {
+  "archiving-fails": "Archiving fails",
+  "archiving-stalled": "Archiving stalled",
+  "archive-gap-permanent": "Possible archive gap",
+};
+
 /** Findings that a dialog fixes, with the button label. */
 const DIALOGS = {
   "commits-wait": ["commit-alone", () => "Commit without a standby …"],
@@ -32,14 +40,17 @@ const DIALOGS = {
 };
 /** Findings that are fixed in the inventory. */
 const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
-const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
+export const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
 const SHOW_REPLICATION = { tab: "replication", word: "Show replication" };
+/** Dismissing repairs nothing, so it must not look like the recommendation. */
+const DISMISS_GAP = { does: "dismiss-archive-gap", word: "Dismiss the gap …", secondary: true };
 
 export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
 
 /** Returns the action that fixes a readiness finding, or null if the fix is on the server. */
 export function fixFor({ check, node }) {
   if (Object.hasOwn(DIALOGS, check)) return { does: DIALOGS[check][0], node, word: DIALOGS[check][1](node) };
+  if (check === "archive-gap" || check === "archive-gap-permanent") return DISMISS_GAP;
   if (check === "password-refused") return { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` };
   return INVENTORY.has(check) ? { inventory: "", word: "Change it in the inventory …" } : null;
 }
@@ -61,7 +72,7 @@ export function needingAttention(clusters, incidents) {
  * @returns [{ key, look, cause, forecast, advice, statement, node, action }]; look and cause are absent if the verdict already states them
  */
 export function problemsOf(cluster, item, incidents, jobs = []) {
-  const urgent = item?.findings.filter(({ check }) => Object.hasOwn(URGENT, check)) ?? [];
+  const [urgent, important] = [URGENT, IMPORTANT].map((headings) => item?.findings.filter(({ check }) => Object.hasOwn(headings, check)) ?? []);
   const currentOutage = outage(cluster, item);
   const explained = new Set([...urgent.map(({ node }) => node), currentOutage && cluster.primary]);
   const unhealthy = cluster.nodes.filter((node) => !["good", "primary"].includes(nodeLook(node.state).tone));
@@ -77,7 +88,8 @@ export function problemsOf(cluster, item, incidents, jobs = []) {
     ...lagging.filter(lagNeedsAttention).map(fromLag).map(withWalRemoval),
     item?.verdict.state === "NOT_READY" && notReady(item, unhealthy),
     losses.length > 0 && dataLoss(losses),
-    item?.verdict.state === "READY" && urgent.length === 0 && caveat(item),
+    ...important.map((finding) => fromFinding(finding, IMPORTANT[finding.check])),
+    item?.verdict.state === "READY" && urgent.length + important.length === 0 && caveat(item),
     ...lagging.filter((node) => !lagNeedsAttention(node)).map(fromLag).map(withWalRemoval),
   ].filter(Boolean);
 }

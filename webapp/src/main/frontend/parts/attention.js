@@ -6,7 +6,7 @@ import { ended, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { running } from "../lib/incidents.js";
 import { ask, clusterPath, path } from "../lib/links.js";
-import { needingAttention, problemsOf } from "../lib/situation.js";
+import { needingAttention, problemsOf, SHOW_CHECKS } from "../lib/situation.js";
 import { clusterLook } from "../lib/words.js";
 import { actionLink } from "./action-link.js";
 import { verdictLook } from "./verdict.js";
@@ -51,6 +51,6 @@ function row(cluster, item, incidents) {
     loss && badge(loss.look),
     lag && badge(lag.look),
     h("p", { class: "cause" }, ended(first?.cause ?? item?.verdict.reason ?? cluster.diagnosis.evidence), first?.forecast && [" ", h("b", null, first.forecast)]),
-    first?.action && actionLink(cluster.name, first.action),
+    first?.action && actionLink(cluster.name, first.action.secondary ? SHOW_CHECKS : first.action),
   );
 }

@@ -42,7 +42,7 @@ const seconds = (ms) => duration(Math.ceil(ms / 1000) * 1000);
  * @param problems the result of problemsOf
  */
 export function verdict(cluster, item, ageMs, [first, ...others]) {
-  const action = first?.action && actionLink(cluster, first.action, first.key === "unverified" ? "button" : "button strong");
+  const action = first?.action && actionLink(cluster, first.action, first.key === "unverified" || first.action.secondary ? "button" : "button strong");
   const advice = first ? first.advice : item?.verdict.state === "READY" && "No action is needed.";
   const summary = item ? state(item, ageMs) : [];
   const recommendation = [

@@ -62,6 +62,13 @@ test("each standby shows its own time until WAL removal", () => {
   assert.match(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY", { removal }).text, /Down d. d has 5 min.*Not catching up. b has 2 h/);
 });
 
+test("archive and logical slot findings show their SQL although a failover would work", () => {
+  for (const check of ["archive-gap", "archiving-fails", "archiving-stalled", "logical-consumers-blocked"]) {
+    const findings = [{ check, node: "a", consequence: "a has a problem.", remedy: "Run this.", statement: "SELECT 1" }];
+    assert.match(render(HEALTHY, "READY", { findings }).text, /a has a problem.*Run this.SELECT 1Copy$/);
+  }
+});
+
 test("lag needs attention unless replay is delayed on purpose", () => {
   assert.deepEqual([BLOCKED, { ...BLOCKED, cause: "REPLAY_DELAYED" }].map((analysis) => needingAttention([withLag(analysis)], []).length), [1, 0]);
 });
