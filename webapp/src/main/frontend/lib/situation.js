@@ -78,19 +78,18 @@ export function problemsOf(cluster, item, incidents, jobs = []) {
   const unhealthy = cluster.nodes.filter((node) => !["good", "primary"].includes(nodeLook(node.state).tone));
   const lagging = cluster.nodes.filter((node) => node.lag_analysis && !maintained(node));
   const losses = incidents.filter((incident) => incident.cluster === cluster.name && incident.loss_unreviewed);
-  const withWalRemoval = (problem) => ({ ...problem, forecast: [problem.forecast, walRemovalOf(item, problem.node)?.summary].filter(Boolean).join(" ") });
   return [
     currentOutage,
     ...urgent.map((finding) => fromFinding(finding, URGENT[finding.check])),
     ...jobs.filter(({ state, ended_at: ended }) => !ended || state === "FAILED").map(fromJob),
     cluster.paused && { key: "paused", advice: "Resume automatic actions when your work is done.", action: firstDeed(cluster) },
-    ...unhealthy.filter((node) => !explained.has(node.name) && !lagging.includes(node)).map(fromNode).map(withWalRemoval),
-    ...lagging.filter(lagNeedsAttention).map(fromLag).map(withWalRemoval),
+    ...unhealthy.filter((node) => !explained.has(node.name) && !lagging.includes(node)).map(fromNode).map((problem) => withWalRemoval(problem, item)),
+    ...lagging.filter(lagNeedsAttention).map(fromLag).map((problem) => withWalRemoval(problem, item)),
     item?.verdict.state === "NOT_READY" && notReady(item, unhealthy),
     losses.length > 0 && dataLoss(losses),
     ...important.map((finding) => fromFinding(finding, IMPORTANT[finding.check])),
     item?.verdict.state === "READY" && urgent.length + important.length === 0 && caveat(item),
-    ...lagging.filter((node) => !lagNeedsAttention(node)).map(fromLag).map(withWalRemoval),
+    ...lagging.filter((node) => !lagNeedsAttention(node)).map(fromLag).map((problem) => withWalRemoval(problem, item)),
   ].filter(Boolean);
 }
 
@@ -154,6 +153,13 @@ function fromLag(node) {
     node: name,
     action: SHOW_REPLICATION,
   };
+}
+
+function withWalRemoval(problem, item) {
+  const removal = walRemovalOf(item, problem.node);
+  if (!removal) return problem;
+  const look = removal.state === "RETAINED" ? problem.look : { ...problem.look, word: `${problem.look.word}, WAL at risk`, tone: "failed" };
+  return { ...problem, look, forecast: [problem.forecast, removal.summary].filter(Boolean).join(" ") };
 }
 
 function notReady({ verdict, findings }, unhealthy) {

@@ -58,8 +58,8 @@ test("a standby that is down comes before one that lags", () => {
 });
 
 test("each standby shows its own time until WAL removal", () => {
-  const removal = [{ node: "b", summary: "b has 2 h." }, { node: "d", summary: "d has 5 min." }];
-  assert.match(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY", { removal }).text, /Down d. d has 5 min.*Not catching up. b has 2 h/);
+  const removal = [{ node: "b", state: "RETAINED", summary: "b has 2 h." }, { node: "d", state: "AT_RISK", summary: "d has 5 min." }];
+  assert.match(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY", { removal }).text, /^Down, WAL at risk d. d has 5 min.*Not catching up. b has 2 h/);
 });
 
 test("archive and logical slot findings show their SQL although a failover would work", () => {

@@ -54,11 +54,7 @@ final class LagDisplayIT extends BrowserTestBase {
   @Test
   void simulatedLagShowsItsCauseAndForecast() throws Exception {
     Instant start = system.time().now();
-    dashboardBrowser.signIn("/simulate?target=node:catalog/" + standby.name());
-    dashboardBrowser.field("duration_s").fill("300");
-    dashboardBrowser.field("reason").fill("see the cause of lag");
-    dashboardBrowser.field("start").click();
-    assertThat(dashboardBrowser.find("[data-simulation]")).hasCount(1);
+    simulate("lag");
 
     dashboardBrowser.open("/clusters/catalog").awaitLive();
     assertExplains("#verdict", "Lag: Network");
@@ -106,6 +102,31 @@ final class LagDisplayIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#lag")).isHidden();
   }
 
+  @Test
+  @Tag("long")
+  void absentStandbyShowsWhenItsWalIsRemoved() throws Exception {
+    simulate("outage");
+    String forecast = standby.name() + " can lose the WAL it needs";
+
+    system.until("a forecast", () -> !client.get("/api/v1/clusters/catalog/readiness?now=true").path("wal_removal").isEmpty());
+    assertThat(cli("readiness catalog")).contains("WAL removal: " + forecast);
+    assertThat(cli("show catalog")).contains(forecast);
+    dashboardBrowser.open("/clusters/catalog").awaitLive();
+    assertThat(dashboardBrowser.find("#verdict")).containsText(forecast);
+    dashboardBrowser.screenshot("wal-removal-summary");
+    dashboardBrowser.openTab("Replication");
+    assertThat(dashboardBrowser.find("#lag")).containsText(forecast);
+    dashboardBrowser.screenshot("wal-removal-replication");
+  }
+
+  private void simulate(String fault) {
+    dashboardBrowser.signIn("/simulate?fault=" + fault + "&target=node:catalog/" + standby.name());
+    dashboardBrowser.field("duration_s").fill("300");
+    dashboardBrowser.field("reason").fill("see the forecast");
+    dashboardBrowser.field("start").click();
+    assertThat(dashboardBrowser.find("[data-simulation]")).hasCount(1);
+  }
+
   private void assertExplains(String selector, String cause) {
     Locator element = dashboardBrowser.find(selector);
     assertThat(element).containsText(cause);
@@ -114,7 +135,7 @@ final class LagDisplayIT extends BrowserTestBase {
 
   private String cli(String arguments) throws IOException, InterruptedException {
     JsonNode key =
-        client.send("POST", "/api/v1/keys", "{\"name\": \"lag\", \"grants\": [\"viewer\"]}").body();
+        client.send("POST", "/api/v1/keys", "{\"name\": \"lag\", \"grants\": [\"admin\"]}").body();
     try {
       return new CliExampleRunner(system.program().program().uri(), key.path("secret").asText())
           .run("./failover " + arguments)
