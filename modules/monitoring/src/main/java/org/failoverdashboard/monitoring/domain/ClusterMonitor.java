@@ -30,6 +30,8 @@ import org.failoverdashboard.monitoring.api.observations.WriteStatus;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.monitoring.domain.lag.LagAnalyzer;
+import org.failoverdashboard.monitoring.domain.lag.WaitSample;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ public final class ClusterMonitor {
   private final Consumer<ClusterObservations> keepaliveRequester;
   private final Time time;
   private final ReplicationLagTracker positions = new ReplicationLagTracker();
+  private final LagAnalyzer lag = new LagAnalyzer();
   private final PrimaryVerifier verifier = new PrimaryVerifier();
   private final ReentrantLock changing = new ReentrantLock();
 
@@ -116,19 +119,36 @@ public final class ClusterMonitor {
   public void observed(Observation observation) {
     change(seen -> {
       if (!observation.node().equals(seen.cluster().primary())) {
-        return seen.after(observation);
+        ClusterObservations after = seen.after(observation);
+        long atNanos = observation.atNanos();
+        lag.recordStandby(after, observation.node(), atNanos, lsn -> positions.lagOf(lsn, atNanos));
+        return after;
       }
       ClusterObservations after = verifier.after(seen, observation);
       if (after.primaryDataReplaced()) {
         positions.clear();
+        lag.clear();
       }
       after
           .primary()
           .flatMap(NodeObservations::current)
           .filter(state -> !state.inRecovery())
-          .ifPresent(state -> positions.record(state.position(), observation.atNanos()));
+          .ifPresent(state -> {
+            positions.record(state.position(), observation.atNanos());
+            lag.recordPrimary(state.position(), observation.atNanos());
+          });
       return after;
     });
+  }
+
+  /** Whether a standby's wait events are needed to explain its lag. Takes no lock. */
+  public boolean needsWaitSamples(NodeId node) {
+    return !closed && lag.needsWaits(observations(), node);
+  }
+
+  /** Provides wait samples for the analysis at the standby's next probe. Takes no lock. */
+  public void setWaitSamples(NodeId node, List<WaitSample> samples) {
+    lag.setWaits(node, samples);
   }
 
   /** Records an attempt to open a new connection; null means success. */
@@ -196,6 +216,7 @@ public final class ClusterMonitor {
     change(seen -> {
       if (!Objects.equals(cluster.primary(), seen.cluster().primary())) {
         positions.clear();
+        lag.clear();
         verifier.reset();
       }
       return seen.with(cluster);
@@ -322,6 +343,7 @@ public final class ClusterMonitor {
                 localCopy
                     ? PrimaryConfirmation.apply(seen, view, previous.get(view.id()), nowNanos)
                     : view)
+            .map(view -> lag.addTrends(seen, view))
             .toList();
     return new ClusterView(
         cluster.id(),

@@ -74,6 +74,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private final Time time;
   private final Map<ClusterId, ClusterMonitor> monitors = new ConcurrentHashMap<>();
   private final TimelineReader histories;
+  private final WaitEventSampler waitEvents;
   private final KeepaliveRequester keepaliveRequester;
   private final ConnectLimiter limiter = new ConnectLimiter();
   private final Map<NodeId, NodeThread> running = new ConcurrentHashMap<>();
@@ -101,6 +102,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     this.keepaliveRequester =
         new KeepaliveRequester(
             new JdbcReceiverTimeouts(control, this::probeNode, this::startThread), time);
+    this.waitEvents = new WaitEventSampler(connector, limiter, this::startThread, time);
     this.histories = new TimelineReader(new TimelineHistoryFiles(control), this::startThread, time);
   }
 
@@ -303,6 +305,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     if (monitor != null) {
       monitor.thread().interrupt();
       monitor.connections().thread().interrupt();
+      waitEvents.stop(node);
     }
   }
 
@@ -326,6 +329,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   }
 
   private void answered(ClusterMonitor watch, Node node, ServerState state) {
+    waitEvents.startIfNeeded(watch, node);
     if (state.timeline() > 0) {
       if (!state.startedAt().equals(started.getOrDefault(node.id(), state.startedAt()))) {
         histories.invalidate(node.id());

@@ -1,6 +1,8 @@
 package org.failoverdashboard.monitoring.api.observations;
 
+import java.time.Duration;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
 
   private static final String BY_DELAY = "its replay is delayed by ";
 
+  private static final Pattern DELAY = Pattern.compile(BY_DELAY + "(\\d{1,10})([a-z]*)");
   private static final Pattern IN_CONFLICT = Pattern.compile(CONFLICT);
 
   /** The wait events of a standby that has replayed all available WAL, since PostgreSQL 13. */
@@ -96,7 +99,7 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
     if (waitsFor.equals(ENDING)) {
       return "its recovery_end_command is running";
     }
-    if (IN_CONFLICT.matcher(waitsFor).find()) {
+    if (isConflict(waitsFor)) {
       return BY_SESSIONS;
     }
     if (delay != null && !delay.equals("0")) {
@@ -112,6 +115,29 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
    */
   public static boolean isDelay(@Nullable String heldUpBy) {
     return heldUpBy != null && heldUpBy.startsWith(BY_DELAY);
+  }
+
+  /**
+   * Returns the {@code recovery_min_apply_delay} that a value of {@link #heldUpBy} names, or zero.
+   */
+  public static Duration applyDelay(@Nullable String heldUpBy) {
+    Matcher delay = DELAY.matcher(heldUpBy == null ? "" : heldUpBy);
+    if (!delay.lookingAt()) {
+      return Duration.ZERO;
+    }
+    long amount = Long.parseLong(delay.group(1));
+    return switch (delay.group(2)) {
+      case "d" -> Duration.ofDays(amount);
+      case "h" -> Duration.ofHours(amount);
+      case "min" -> Duration.ofMinutes(amount);
+      case "s" -> Duration.ofSeconds(amount);
+      default -> Duration.ofMillis(amount);
+    };
+  }
+
+  /** Whether the startup process's wait event is a recovery conflict. */
+  public static boolean isConflict(String waitEvent) {
+    return IN_CONFLICT.matcher(waitEvent).find();
   }
 
   /** Returns a copy that includes a position reached earlier on the same timeline. */

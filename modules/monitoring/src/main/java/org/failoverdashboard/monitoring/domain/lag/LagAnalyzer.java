@@ -1,0 +1,212 @@
+package org.failoverdashboard.monitoring.domain.lag;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.views.LagAnalysis;
+import org.failoverdashboard.monitoring.api.views.LagCause;
+import org.failoverdashboard.monitoring.api.views.LagStages;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the WAL rate and the lag analyses of one cluster from its probes.
+ *
+ * <p>Invariant: {@link #needsWaits} and {@link #setWaits} may be called by any thread, and take no
+ * lock that a probe needs. All other calls are made under the cluster monitor's lock.
+ */
+public final class LagAnalyzer {
+  /** Lag above either limit is analyzed, so that a cause is ready before any warning or alert. */
+  private static final Duration MIN_LAG = Duration.ofSeconds(5);
+
+  private static final long MIN_LAG_BYTES = 50L << 20;
+  private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Covers the transfer and the probe intervals, by which a delayed standby lags further. */
+  private static final Duration DELAY_TOLERANCE = Duration.ofSeconds(5);
+
+  private static final class Standby {
+    final Instant startedAt;
+    final int timeline;
+    long sampledNanos;
+    @Nullable Long replaySpeed;
+    @Nullable LagEpisode episode;
+    volatile boolean needsWaits;
+    volatile List<WaitSample> waits = List.of();
+
+    Standby(ServerState state) {
+      startedAt = state.startedAt();
+      timeline = state.timeline();
+    }
+  }
+
+  private final Map<NodeId, Standby> standbys = new ConcurrentHashMap<>();
+  private WalRateTracker wal = new WalRateTracker();
+
+  /** Discards all measurements, after the primary has changed. */
+  public void clear() {
+    standbys.clear();
+    wal = new WalRateTracker();
+  }
+
+  public void recordPrimary(Lsn position, long atNanos) {
+    wal.record(position, atNanos);
+  }
+
+  /**
+   * Records the latest probe of a node other than the primary.
+   *
+   * @param lagOf returns the lag of a replay position
+   */
+  public void recordStandby(
+      ClusterObservations cluster,
+      NodeId id,
+      long atNanos,
+      Function<Lsn, Optional<Duration>> lagOf) {
+    Standby standby = standbys.get(id);
+    if ((standby != null && atNanos - standby.sampledNanos < SAMPLE_NANOS)
+        || !isMeasurable(cluster, id)) {
+      return;
+    }
+    NodeObservations node = cluster.node(id).orElseThrow();
+    ServerState state = node.current().orElseThrow();
+    if (standby == null
+        || !standby.startedAt.equals(state.startedAt())
+        || standby.timeline != state.timeline()
+        || atNanos - standby.sampledNanos > 2 * cluster.staleAfter().toNanos()) {
+      standbys.keySet().removeIf(other -> cluster.node(other).isEmpty());
+      standby = new Standby(state);
+      standbys.put(id, standby);
+    }
+    standby.sampledNanos = atNanos;
+    Lsn end = cluster.primary().flatMap(NodeObservations::current).orElseThrow().position();
+    Duration lagTime = lagOf.apply(state.replayed()).orElse(Duration.ZERO);
+    long limitNanos =
+        Math.min(MIN_LAG.toNanos(), cluster.cluster().policy().lagWarning().toNanos());
+    double level =
+        Math.max(
+            (double) lagTime.toNanos() / limitNanos,
+            (double) end.bytesAheadOf(state.replayed()) / MIN_LAG_BYTES);
+    if (standby.episode != null || level > 1) {
+      advance(standby, sample(cluster, node, end, lagTime, atNanos), level < 0.5);
+    }
+  }
+
+  private void advance(Standby standby, LagSample sample, boolean recovered) {
+    LagEpisode episode =
+        standby.episode == null
+            ? new LagEpisode(sample.replayed(), standby.replaySpeed)
+            : standby.episode;
+    episode.add(sample, recovered, standby.waits, wal);
+    standby.replaySpeed = episode.replaySpeed();
+    standby.episode = episode.ended() ? null : episode;
+    standby.needsWaits = !episode.ended() && episode.analysis() != null && !sample.intentional();
+  }
+
+  /** Without the primary's current position, every standby would appear to catch up. */
+  private static boolean isMeasurable(ClusterObservations cluster, NodeId id) {
+    return cluster
+            .primary()
+            .flatMap(NodeObservations::current)
+            .filter(it -> !it.inRecovery())
+            .isPresent()
+        && cluster
+            .node(id)
+            .filter(it -> !it.node().maintenance())
+            .flatMap(NodeObservations::current)
+            .map(ServerState::receiver)
+            .filter(it -> it.streaming())
+            .isPresent();
+  }
+
+  private LagSample sample(
+      ClusterObservations cluster, NodeObservations node, Lsn end, Duration lagTime, long atNanos) {
+    ServerState state = node.current().orElseThrow();
+    Optional<NodeObservations> upstream =
+        cluster.nodes().stream().filter(it -> cluster.sends(it, node)).findFirst();
+    // Standbys often share a name, such as the default "walreceiver". Their positions differ.
+    ServerState.Sender sender =
+        cluster.nodes().stream()
+            .filter(it -> !it.node().id().equals(node.node().id()))
+            .flatMap(it -> it.current().stream())
+            .flatMap(it -> it.senders().stream())
+            .filter(it -> it.name().equalsIgnoreCase(node.receiverName()))
+            .min(
+                Comparator.comparingLong(it ->
+                    distance(it.flushed(), state.position())
+                        + distance(it.replayed(), state.replayed())))
+            .orElse(null);
+    long missing = end.bytesAheadOf(state.position());
+    LagSample.Upstream lagging =
+        upstream
+            .filter(it -> end.bytesAheadOf(it.current().orElseThrow().position()) > missing / 2)
+            .map(it ->
+                new LagSample.Upstream(
+                    it.node().name(),
+                    analysis(it.node().id()).map(LagAnalysis::cause).orElse(LagCause.UNKNOWN)))
+            .orElse(null);
+    LagStages stages = LagStages.of(end, sender, state.position(), state.replayed());
+    return new LagSample(
+        atNanos, state.replayed(), stages, hold(state, lagTime), sender != null, lagging);
+  }
+
+  private static long distance(Lsn one, Lsn other) {
+    return one.bytesAheadOf(other) + other.bytesAheadOf(one);
+  }
+
+  private static LagSample.Hold hold(ServerState state, Duration lagTime) {
+    if (state.replayPaused()) {
+      return LagSample.Hold.PAUSE;
+    }
+    String reason = state.recovery() == null ? null : state.recovery().heldUpBy();
+    if (ReplayProgress.BY_SESSIONS.equals(reason)) {
+      return LagSample.Hold.CONFLICT;
+    }
+    Duration delay = ReplayProgress.applyDelay(reason);
+    return delay.isPositive() && lagTime.compareTo(delay.plus(DELAY_TOLERANCE)) <= 0
+        ? LagSample.Hold.DELAY
+        : LagSample.Hold.NONE;
+  }
+
+  private Optional<LagAnalysis> analysis(NodeId id) {
+    return Optional.ofNullable(standbys.get(id)).map(it -> it.episode).map(LagEpisode::analysis);
+  }
+
+  /** Adds the WAL rate to the primary's view, and the analysis to that of a lagging standby. */
+  public NodeView addTrends(ClusterObservations cluster, NodeView view) {
+    if (view.id().equals(cluster.cluster().primary())) {
+      return view.position() == null ? view : view.withTrends(null, wal.rate());
+    }
+    return analysis(view.id())
+        .filter(_ -> view.state() == NodeState.STREAMING || view.state() == NodeState.LAGGING)
+        .filter(_ -> isMeasurable(cluster, view.id()))
+        .map(it -> view.withTrends(it, null))
+        .orElse(view);
+  }
+
+  /** Whether the standby lags for a reason that its probes do not show. */
+  public boolean needsWaits(ClusterObservations cluster, NodeId id) {
+    Standby standby = standbys.get(id);
+    return standby != null && standby.needsWaits && isMeasurable(cluster, id);
+  }
+
+  /** Replaces the standby's recent wait samples, which are in time order. */
+  public void setWaits(NodeId id, List<WaitSample> waits) {
+    Standby standby = standbys.get(id);
+    if (standby != null) {
+      standby.waits = List.copyOf(waits);
+    }
+  }
+}
