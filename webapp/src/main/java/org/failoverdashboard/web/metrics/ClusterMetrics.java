@@ -50,6 +50,7 @@ class ClusterMetrics {
   @Inject private MonitoringService monitors;
   @Inject private RegionMoveService moving;
   @Inject private Time time;
+  @Inject private WalRemovalMetrics walRemoval;
 
   private final Map<String, GaugeSource> sources = new ConcurrentHashMap<>();
 
@@ -59,9 +60,17 @@ class ClusterMetrics {
   /** What the gauges of a cluster read: its newest view. */
   static final class GaugeSource {
     private volatile ClusterView view;
+    private @Nullable LagGauges lagGauges;
 
     GaugeSource(ClusterView view) {
       this.view = view;
+    }
+
+    private void update(ClusterView latest) {
+      view = latest;
+      if (lagGauges != null) {
+        latest.nodes().forEach(lagGauges::update);
+      }
     }
 
     /** Whether the gauges that there are say all of the other view. */
@@ -90,14 +99,17 @@ class ClusterMetrics {
         view.name(),
         (_, before) -> {
           if (before != null && before.covers(view)) {
-            before.view = view;
+            before.update(view);
             return before;
           }
           GaugeSource fresh = new GaugeSource(view);
           MetricRegistry registry = emptied(view.name());
           ofCluster(registry, fresh);
           view.nodes().forEach(node -> ofNode(registry, fresh, node));
+          view.nodes().forEach(node -> walRemoval.register(registry, () -> fresh.view, node));
           view.nodes().stream().map(NodeView::region).filter(regions::add).forEach(this::ofRegion);
+          fresh.lagGauges = new LagGauges(registry, fresh, view.name());
+          fresh.update(view);
           return fresh;
         });
   }
@@ -233,6 +245,16 @@ class ClusterMetrics {
         tags);
     gauge(
         registry,
+        "failover_node_wal_bytes_per_second",
+        "WAL that the primary wrote per second during the last minute",
+        cluster,
+        it ->
+            it.of(
+                node.id(),
+                now -> now.walBytesPerSecond() == null ? UNKNOWN : now.walBytesPerSecond()),
+        tags);
+    gauge(
+        registry,
         "failover_node_probe_seconds",
         "Round-trip time of the last probe",
         cluster,
@@ -262,7 +284,7 @@ class ClusterMetrics {
     return is ? 1 : 0;
   }
 
-  private static double seconds(@Nullable Duration duration) {
+  static double seconds(@Nullable Duration duration) {
     return duration == null ? UNKNOWN : duration.toNanos() / 1e9;
   }
 }

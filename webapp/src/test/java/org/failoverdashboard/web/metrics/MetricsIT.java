@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -113,16 +114,17 @@ final class MetricsIT {
     List<String> asked = new ArrayList<>(ofDashboards());
     rules().forEach(rule -> asked.add(rule.path("expr").asText()));
     // An incident is counted once somebody can write again.
-    List<Map<String, String>> told =
-        system.await(
-            "an incident among the metrics",
-            () ->
-                Optional.of(told())
-                    .filter(all ->
-                        all.stream()
-                            .anyMatch(one -> "failover_incidents_total".equals(one.get("")))));
+    system.await(
+        "an incident among the metrics",
+        () ->
+            Optional.of(told())
+                .filter(all ->
+                    all.stream().anyMatch(one -> "failover_incidents_total".equals(one.get("")))));
 
-    assertThat(asked.stream().flatMap(expression -> missing(expression, told))).isEmpty();
+    duringLag(() -> {
+      List<Map<String, String>> told = told();
+      assertThat(asked.stream().flatMap(expression -> missing(expression, told))).isEmpty();
+    });
   }
 
   @Test
@@ -136,6 +138,8 @@ final class MetricsIT {
         .forEach(named::add);
     // That one comes with the first failover.
     Set<String> told = new TreeSet<>(Set.of("failover_promotions_total"));
+    // These exist only during lag.
+    told.addAll(LagGauges.NAMES);
     for (Map<String, String> one : told()) {
       String name = one.getOrDefault("", "");
       if (name.startsWith("failover_")) {
@@ -144,6 +148,45 @@ final class MetricsIT {
     }
 
     assertThat(named).isEqualTo(told);
+  }
+
+  @Test
+  @Tag("slow")
+  void lagAnalysisIsExportedOnlyDuringLag() {
+    duringLag(() -> {
+      assertThat(catalogSeries())
+          .contains("cause=\"replay_paused\"")
+          .containsPattern("failover_node_catch_up_seconds.* \\+Inf")
+          .containsPattern("stage=\"replay\".* [1-9]");
+      assertThat(system.program().status(system.catalog()).findValuesAsText("cause"))
+          .contains("REPLAY_PAUSED");
+    });
+  }
+
+  private void duringLag(Runnable check) {
+    system.program().awaitHealthy();
+    SqlClient primary = SqlClient.on(system.catalog().primary().orElseThrow());
+    SqlClient standby = SqlClient.on(RunningSystem.standbyOf(system.catalog()));
+    standby.execute("select pg_wal_replay_pause()");
+    try {
+      primary.execute("select pg_logical_emit_message(true, 'test', 'lag')");
+      system.until(
+          "the gauges exist", () -> LagGauges.NAMES.stream().allMatch(catalogSeries()::contains));
+
+      check.run();
+    } finally {
+      standby.execute("select pg_wal_replay_resume()");
+    }
+    system.until(
+        "the gauges are removed",
+        () -> LagGauges.NAMES.stream().noneMatch(catalogSeries()::contains));
+  }
+
+  private String catalogSeries() {
+    return scraped()
+        .lines()
+        .filter(line -> line.contains("cluster=\"catalog\""))
+        .collect(Collectors.joining("\n"));
   }
 
   /** The readiness checks do not run during an outage, so their last result stays clean. */

@@ -9,6 +9,7 @@ import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
 import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.monitoring.api.views.LagAnalysis;
+import org.failoverdashboard.monitoring.api.views.LagCause;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 
@@ -94,9 +97,9 @@ final class StandbyAlerts {
               "a standby outside evacuated regions has a replay lag of more than 5 min"
                   + " or 50 MB",
               "the standby catches up",
-              "The standby serves stale data and takes longer to promote. Check for"
-                  + " long queries on the standby, a slow disk or insufficient network"
-                  + " bandwidth. Silence this alert for intentionally delayed standbys.",
+              "The standby serves stale data and takes longer to promote. The cluster page"
+                  + " shows the remedy for the cause."
+                  + " Silence this alert for intentionally delayed standbys.",
               StandbyAlerts::lagging));
 
   private StandbyAlerts() {}
@@ -140,8 +143,24 @@ final class StandbyAlerts {
             watched
                 .standbys()
                 .filter(node -> isFarBehind(node) && !seen.closed().contains(node.region()))
+                // An intentionally delayed standby must not hide another one.
+                .sorted(Comparator.comparing(StandbyAlerts::isDelayed))
                 .limit(1)
-                .map(node -> watched.at(node.name(), standbyIs(node) + behind(node) + " behind")));
+                .map(node -> watched.at(node.name(), lagSummary(node))));
+  }
+
+  private static boolean isDelayed(NodeView node) {
+    return node.lagAnalysis() != null && node.lagAnalysis().cause() == LagCause.REPLAY_DELAYED;
+  }
+
+  private static String lagSummary(NodeView node) {
+    String lag = standbyIs(node) + behind(node) + " behind";
+    LagAnalysis analysis = node.lagAnalysis();
+    return analysis == null
+        ? lag
+        : "%s. Cause: %s. %s %s"
+            .formatted(
+                lag, analysis.cause().label(), analysis.summary(), analysis.forecast().summary());
   }
 
   static String standbyIs(NodeView node) {
