@@ -7,6 +7,7 @@ import org.failoverdashboard.bench.failover.FailoverBench;
 import org.failoverdashboard.bench.failover.RegionBench;
 import org.failoverdashboard.bench.failover.SummaryBench;
 import org.failoverdashboard.bench.history.HistoryBench;
+import org.failoverdashboard.bench.lag.LagBench;
 import org.failoverdashboard.bench.live.AccessBench;
 import org.failoverdashboard.bench.live.AlertsBench;
 import org.failoverdashboard.bench.live.IdleBench;
@@ -42,13 +43,14 @@ public final class Bench {
       case "access" -> AccessBench.run(options, commandContext);
       case "history" -> HistoryBench.run(options, commandContext);
       case "alerts" -> AlertsBench.run(options, commandContext);
+      case "lag" -> LagBench.run(options, commandContext);
       case "soak" -> SoakBench.run(options, commandContext);
       default ->
           throw new LauncherException(
               "There is no benchmark '"
                   + name
                   + "'; there are: summary, failover, clients, floor, region, start, idle, live, access, history, alerts,"
-                  + " soak, three-regions.");
+                  + " lag, soak, three-regions.");
     }
   }
 }

@@ -1,0 +1,227 @@
+package org.failoverdashboard.bench.lag;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.Pgbench;
+import org.failoverdashboard.lab.ReplayThrottle;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.ShutdownHook;
+import org.failoverdashboard.launcher.StateDirectory;
+
+/**
+ * Compares catch-up forecasts with the real time, for {@code ./failover bench lag}. It first checks
+ * that a healthy cluster under pgbench gets no lag alert.
+ */
+public final class LagBench {
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final Duration FAULT = Duration.ofSeconds(25);
+  private static final int LIMIT_SECONDS = 180;
+
+  /** Closer to the end, the polling interval dominates the error. */
+  private static final int MIN_REMAINING_SECONDS = 5;
+
+  /** The standard transaction costs replay too little to keep it busy. */
+  private static final String SCRIPT =
+      """
+      \\set first random(1, 99000)
+      update pgbench_accounts set abalance = abalance + 1 where aid between :first and :first + 99;
+      """;
+
+  /** The first forecast and the real time, and the errors of all forecasts of the run. */
+  record Run(
+      String limit,
+      String cause,
+      double forecastSeconds,
+      double realSeconds,
+      double medianErrorPercent,
+      double worstErrorPercent) {}
+
+  private record Reading(double atSeconds, JsonNode node) {
+    JsonNode catchUpMs() {
+      return node.at("/lag_analysis/catch_up_ms");
+    }
+
+    boolean lags() {
+      return node.path("lag_ms").asDouble(Double.MAX_VALUE) > POLL.toMillis();
+    }
+  }
+
+  private final CommandContext context;
+  private final Path directory;
+  private final LabDashboard system;
+  private final LabCluster cluster;
+  private final LabNode primary;
+
+  private LagBench(CommandContext context) {
+    this.context = context;
+    directory = StateDirectory.of(context.repository(), "bench");
+    StateDirectory.lockAndClear(directory, "A benchmark");
+    system =
+        LabDashboard.start(
+            LabDashboard.Options.onFreePorts(context.repository(), directory, Map.of()),
+            List.of(
+                LabSpec.asynchronous(
+                        "bench",
+                        directory.resolve("bench"),
+                        "eu-central-1",
+                        "eu-west-1",
+                        "us-east-1")
+                    .withPostgresDefaults()),
+            UnaryOperator.identity(),
+            context.time());
+    ShutdownHook.register("end-bench", system::close);
+    cluster = system.lab().clusters().getFirst();
+    primary = cluster.nodes().getFirst();
+  }
+
+  public static void run(List<String> arguments, CommandContext context) {
+    CliArguments options =
+        CliArguments.parse(arguments, Set.of("runs", "seconds", "replay-percent"));
+    int runs = options.count("runs", 3);
+    int seconds = options.count("seconds", 90);
+    double replayShare = options.count("replay-percent", 4) / 100.0;
+    context.console().print("Starting Failover Dashboard and three servers");
+    LagBench bench = new LagBench(context);
+    Pgbench.initialize(bench.primary);
+    bench.checkHealthy(seconds);
+    try {
+      ResultFile.write(
+          context.repository().resolve("target/bench/lag.json"), bench.measure(runs, replayShare));
+    } catch (IOException e) {
+      throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
+    }
+  }
+
+  private void checkHealthy(int seconds) {
+    try (Pgbench load = Pgbench.start(primary, "-c4", "-N")) {
+      for (int second = 0; second < seconds; second++) {
+        context.pause(Duration.ofSeconds(1));
+        JsonNode alerts = system.client().get("/api/v1/alerts");
+        if (alerts.findValuesAsText("kind").contains("lag")) {
+          throw new LauncherException("A healthy cluster got a lag alert: " + alerts);
+        }
+      }
+      load.requireRunning();
+    }
+    context
+        .console()
+        .print(
+            "No lag alert in %d s and %d pgbench transactions"
+                .formatted(
+                    seconds, SqlClient.on(primary).number("select count(*) from pgbench_history")));
+  }
+
+  private List<Run> measure(int runs, double replayShare) throws IOException {
+    Path script = Files.writeString(directory.resolve("load.sql"), SCRIPT);
+    ProcessUser.detect().chown(script);
+    LabNode replay = cluster.nodes().get(1);
+    LabNode network = cluster.nodes().get(2);
+    List<Run> results = new ArrayList<>();
+    try (Pgbench load = Pgbench.start(primary, "-R200", "-f" + script);
+        ReplayThrottle throttle = new ReplayThrottle(replay, 0)) {
+      for (int run = 0; run < runs; run++) {
+        long start = walPosition();
+        throttle.setShare(0);
+        primary.replicationProxy().fault(network.name(), LinkFault.throttled(1 << 20));
+        context.pause(FAULT);
+        long walRate = (walPosition() - start) / FAULT.toSeconds();
+        throttle.setShare(replayShare);
+        primary.replicationProxy().fault(network.name(), LinkFault.throttled(walRate * 3 / 2));
+        Map<LabNode, List<Reading>> readings = awaitCatchUp(List.of(replay, network));
+        load.requireRunning();
+        readings.forEach((node, series) ->
+            results.add(evaluate(node.equals(replay) ? "replay" : "network", series)));
+      }
+    }
+    return results;
+  }
+
+  private long walPosition() {
+    return SqlClient.on(primary).number("select pg_current_wal_lsn() - '0/0'");
+  }
+
+  private Map<LabNode, List<Reading>> awaitCatchUp(List<LabNode> standbys) {
+    Map<LabNode, List<Reading>> readings = new HashMap<>();
+    List<LabNode> lagging = new ArrayList<>(standbys);
+    long start = context.time().nanoTime();
+    while (!lagging.isEmpty()) {
+      JsonNode nodes = system.status(cluster).path("nodes");
+      double seconds = (context.time().nanoTime() - start) / 1e9;
+      if (seconds > LIMIT_SECONDS) {
+        throw new LauncherException("A standby did not catch up. Raise --replay-percent.");
+      }
+      for (JsonNode node : nodes) {
+        LabNode standby = cluster.node(node.path("name").asText());
+        Reading reading = new Reading(seconds, node);
+        if (lagging.contains(standby)) {
+          readings.computeIfAbsent(standby, _ -> new ArrayList<>()).add(reading);
+        }
+        if (!reading.lags()) {
+          lagging.remove(standby);
+        }
+      }
+      context.pause(POLL);
+    }
+    return readings;
+  }
+
+  private Run evaluate(String limit, List<Reading> readings) {
+    double end = readings.getLast().atSeconds();
+    List<Reading> forecasts =
+        readings.stream()
+            .filter(
+                it -> it.catchUpMs().isNumber() && end - it.atSeconds() >= MIN_REMAINING_SECONDS)
+            .toList();
+    if (forecasts.isEmpty()) {
+      throw new LauncherException(
+          "The standby limited by %s caught up in %.0f s without a forecast. Lower --replay-percent."
+              .formatted(limit, end));
+    }
+    double[] errors =
+        forecasts.stream()
+            .mapToDouble(
+                it -> 100 * Math.abs(it.catchUpMs().asDouble() / 1e3 / (end - it.atSeconds()) - 1))
+            .sorted()
+            .toArray();
+    Reading first = forecasts.getFirst();
+    Run run =
+        new Run(
+            limit,
+            first.node().at("/lag_analysis/cause").asText(),
+            first.catchUpMs().asDouble() / 1e3,
+            end - first.atSeconds(),
+            errors[errors.length / 2],
+            errors[errors.length - 1]);
+    context
+        .console()
+        .print(
+            "%s (%s): first forecast %.1f s, real %.1f s; median error %.0f%%, worst %.0f%%"
+                .formatted(
+                    limit,
+                    run.cause(),
+                    run.forecastSeconds(),
+                    run.realSeconds(),
+                    run.medianErrorPercent(),
+                    run.worstErrorPercent()));
+    return run;
+  }
+}
