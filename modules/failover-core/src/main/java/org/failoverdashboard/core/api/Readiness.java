@@ -84,7 +84,13 @@ public record Readiness(
           "upstream-unreadable");
 
   /** Checks that block no operation, but report harm that grows until an operator acts. */
-  private static final Set<String> URGENT_ADVICE = Set.of("logical-consumers-blocked");
+  private static final Set<String> URGENT_ADVICE =
+      Set.of(
+          "archiving-fails",
+          "archiving-stalled",
+          "archive-gap",
+          "archive-gap-permanent",
+          "logical-consumers-blocked");
 
   private static final Set<String> PREVENT_REWIND =
       Set.of(
