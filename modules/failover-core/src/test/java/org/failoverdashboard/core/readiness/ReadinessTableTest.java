@@ -128,6 +128,7 @@ class ReadinessTableTest {
             "region-loses-data",
             "synchronous-list-unmanaged beta",
             "synchronous-list-unmanaged gamma"),
+        new Case(it -> it.clientProblem(Cause.POOLER_AUTH_QUERY), "pooler-auth-query"),
         new Case(it -> it.clientProblem(Cause.POOLER_UNAVAILABLE), "pooler-unavailable"),
         new Case(it -> it.clientProblem(Cause.POOLER_NOT_SWITCHABLE), "pooler-not-switchable"),
         new Case(it -> it.clientProblem(Cause.POOLER_PAUSED), "pooler-paused"),
