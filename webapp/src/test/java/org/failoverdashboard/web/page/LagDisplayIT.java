@@ -108,7 +108,13 @@ final class LagDisplayIT extends BrowserTestBase {
     simulate("outage");
     String forecast = standby.name() + " can lose the WAL it needs";
 
-    system.until("a forecast", () -> !client.get("/api/v1/clusters/catalog/readiness?now=true").path("wal_removal").isEmpty());
+    system.until(
+        "a forecast",
+        () ->
+            !client
+                .get("/api/v1/clusters/catalog/readiness?now=true")
+                .path("wal_removal")
+                .isEmpty());
     assertThat(cli("readiness catalog")).contains("WAL removal: " + forecast);
     assertThat(cli("show catalog")).contains(forecast);
     dashboardBrowser.open("/clusters/catalog").awaitLive();
@@ -135,7 +141,13 @@ final class LagDisplayIT extends BrowserTestBase {
 
   private String cli(String arguments) throws IOException, InterruptedException {
     JsonNode key =
-        client.send("POST", "/api/v1/keys", "{\"name\": \"lag\", \"grants\": [\"admin\"]}").body();
+        client
+            .send(
+                "POST",
+                "/api/v1/keys",
+                "{\"name\": \"lag-%d\", \"grants\": [\"admin\"]}"
+                    .formatted(system.time().now().toEpochMilli()))
+            .body();
     try {
       return new CliExampleRunner(system.program().program().uri(), key.path("secret").asText())
           .run("./failover " + arguments)
