@@ -41,7 +41,7 @@ function stageBars(stages) {
     h(
       "div",
       { "data-stage": field },
-      h("span", null, label, " ", h("span", { class: "quiet" }, meaning)),
+      h("span", null, h("b", null, label), ": ", h("span", { class: "quiet" }, meaning)),
       h("span", null, bytes(stages[field])),
       h("svg", { "aria-hidden": "true" }, h("rect", { width: `${Math.round((100 * stages[field]) / total)}%`, height: "100%" })),
     );
