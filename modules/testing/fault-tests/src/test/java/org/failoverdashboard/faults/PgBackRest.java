@@ -78,7 +78,13 @@ record PgBackRest(Path directory) {
 
   private void run(String arguments) throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(ProcessUser.detect().prefix());
-    words.addAll(List.of("sh", "-c", command() + " --lock-path=" + directory + " " + arguments));
+    words.addAll(
+        List.of(
+            "env",
+            "PGBACKREST_SPOOL_PATH=" + directory,
+            "sh",
+            "-c",
+            command() + " --lock-path=" + directory + " " + arguments));
     Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();

@@ -8,13 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -151,9 +155,39 @@ class WalArchiveIT {
       lab.awaitFailoverFrom(former);
       awaitFinding(lab, "archive-gap");
 
-      former.server().start("-c", "archive_command=" + copyCommand());
+      former.server().start("-c", "archive_command=cp %p " + archive());
       awaitClosed(lab);
       assertThat(archive().resolve(missing)).exists();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void switchoverWithAWorkingArchiverReportsNoGap() throws Exception {
+    try (FaultLab lab = start(FaultLab.plan().rejoins())) {
+      lab.hosts().open();
+      for (LabNode node : lab.cluster.nodes()) {
+        archiveWith(node, "cp %p " + archive());
+      }
+      LabNode former = lab.primary();
+      String target = lab.standbys().getFirst().name();
+      awaitStoredPosition(lab);
+      writeSegment(former);
+      lab.await("the segment is archived", () -> SqlClient.on(former).holds(IDLE));
+      lab.await(
+          "no test session blocks a switchover", () -> finding(lab, "superuser-session").isEmpty());
+      lab.leader()
+          .observer()
+          .ordering()
+          .submit(
+              new OperationService.Request(
+                  FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "test"),
+              Actor.person("admin"),
+              null);
+      lab.await(
+          "the new primary is sampled",
+          () -> lab.room.texts("select node from archive_position").contains(target));
+      assertThat(lab.room.texts("select node from archive_gap")).isEmpty();
     }
   }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.network.HostPort;
@@ -57,6 +59,15 @@ class RejoinCommandTest {
       assertThat(command.arguments(request(name, true), RejoinCommand.Requirement.SAVE_DIVERGED))
           .containsExactly("rejoin", "old");
     }
+  }
+
+  @Test
+  void passesOutputToListener() throws InterruptedException {
+    Map<ClusterId, String> outputs = new HashMap<>();
+    RejoinCommand command = command("echo {node}");
+    command.onOutput(outputs::put);
+    command.run(request("pg_old", true));
+    assertThat(outputs).isEqualTo(Map.of(cluster.id(), "old"));
   }
 
   @Test
