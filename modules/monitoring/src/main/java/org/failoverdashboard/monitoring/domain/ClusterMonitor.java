@@ -146,9 +146,9 @@ public final class ClusterMonitor {
     return !closed && lag.needsWaits(observations(), node);
   }
 
-  /** Provides wait samples for the analysis at the standby's next probe. Takes no lock. */
-  public void setWaitSamples(NodeId node, List<WaitSample> samples) {
-    lag.setWaits(node, samples);
+  /** Adds a wait sample for the analysis at the standby's next probe. Takes no lock. */
+  public void addWaitSample(NodeId node, WaitSample sample) {
+    lag.addWait(node, sample, time.nanoTime());
   }
 
   /** Records an attempt to open a new connection; null means success. */

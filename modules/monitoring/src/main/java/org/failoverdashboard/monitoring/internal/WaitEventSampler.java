@@ -5,8 +5,6 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -27,7 +25,9 @@ final class WaitEventSampler {
   private static final Logger LOG = System.getLogger(WaitEventSampler.class.getName());
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration RETRY = Duration.ofSeconds(15);
-  private static final int WINDOW = 20;
+
+  /** Beyond {@code max_standby_streaming_delay}, a standby cancels even the shortest queries. */
+  private static final String RECOVERY_CONFLICT = "40001";
 
   private final NodeConnector connector;
   private final ConnectLimiter limiter;
@@ -74,7 +74,7 @@ final class WaitEventSampler {
     }
   }
 
-  /** Returns false if sampling had to end early. */
+  /** Returns whether sampling may start again without a long pause. */
   private boolean sample(ClusterMonitor monitor, Node node) throws InterruptedException {
     if (!limiter.tryAcquire()) {
       return false;
@@ -82,29 +82,25 @@ final class WaitEventSampler {
     try (Connection connection = openAndReleasePermit(node)) {
       // Ends a query that waits for a catalog lock, so that no abandoned session remains.
       Sql.execute(connection, "set statement_timeout = '2s'");
-      List<WaitSample> samples = new ArrayList<>();
       while (monitor.needsWaitSamples(node.id())) {
         WaitSample sample = WaitEventQueries.read(connection);
         if (sample == null) {
           return false;
         }
-        if (samples.size() == WINDOW) {
-          samples.removeFirst();
-        }
-        samples.add(sample);
-        monitor.setWaitSamples(node.id(), samples);
+        monitor.addWaitSample(node.id(), sample);
         time.sleep(INTERVAL);
       }
       return true;
     } catch (SQLException failure) {
+      if (RECOVERY_CONFLICT.equals(failure.getSQLState())) {
+        return true;
+      }
       LOG.log(
           Level.INFO,
           "Cannot sample the wait events of {0}: {1}",
           node.name(),
           Sql.errorSummary(failure));
       return false;
-    } finally {
-      monitor.setWaitSamples(node.id(), List.of());
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives the WAL rate and the lag analyses of one cluster from its probes.
  *
- * <p>Invariant: {@link #needsWaits} and {@link #setWaits} may be called by any thread, and take no
+ * <p>Invariant: {@link #needsWaits} and {@link #addWait} may be called by any thread, and take no
  * lock that a probe needs. All other calls are made under the cluster monitor's lock.
  */
 public final class LagAnalyzer {
@@ -37,6 +38,13 @@ public final class LagAnalyzer {
   /** Covers the transfer and the probe intervals, by which a delayed standby lags further. */
   private static final Duration DELAY_TOLERANCE = Duration.ofSeconds(5);
 
+  private static final int WAIT_SAMPLES = 20;
+
+  /** Wait samples outlive their connection, so that a reconnect does not change the cause. */
+  private static final long WAIT_EXPIRY_NANOS = Duration.ofSeconds(15).toNanos();
+
+  private record TimedWait(WaitSample sample, long atNanos) {}
+
   private static final class Standby {
     final Instant startedAt;
     final int timeline;
@@ -44,7 +52,7 @@ public final class LagAnalyzer {
     @Nullable Long replaySpeed;
     @Nullable LagEpisode episode;
     volatile boolean needsWaits;
-    volatile List<WaitSample> waits = List.of();
+    volatile List<TimedWait> waits = List.of();
 
     Standby(ServerState state) {
       startedAt = state.startedAt();
@@ -109,7 +117,12 @@ public final class LagAnalyzer {
         standby.episode == null
             ? new LagEpisode(sample.replayed(), standby.replaySpeed)
             : standby.episode;
-    episode.add(sample, recovered, standby.waits, wal);
+    List<WaitSample> waits =
+        standby.waits.stream()
+            .filter(it -> sample.atNanos() - it.atNanos() < WAIT_EXPIRY_NANOS)
+            .map(TimedWait::sample)
+            .toList();
+    episode.add(sample, recovered, waits, wal);
     standby.replaySpeed = episode.replaySpeed();
     standby.episode = episode.ended() ? null : episode;
     standby.needsWaits = !episode.ended() && episode.analysis() != null && !sample.intentional();
@@ -202,11 +215,14 @@ public final class LagAnalyzer {
     return standby != null && standby.needsWaits && isMeasurable(cluster, id);
   }
 
-  /** Replaces the standby's recent wait samples, which are in time order. */
-  public void setWaits(NodeId id, List<WaitSample> waits) {
+  /** Only one thread at a time may add samples for a standby. */
+  public void addWait(NodeId id, WaitSample sample, long atNanos) {
     Standby standby = standbys.get(id);
     if (standby != null) {
-      standby.waits = List.copyOf(waits);
+      standby.waits =
+          Stream.concat(standby.waits.stream(), Stream.of(new TimedWait(sample, atNanos)))
+              .skip(standby.waits.size() < WAIT_SAMPLES ? 0 : 1)
+              .toList();
     }
   }
 }

@@ -121,6 +121,16 @@ class LagAnalyzerTest {
   }
 
   @Test
+  void causeSurvivesAShortGapInSamplingButNotALongOne() {
+    run(20, 4, 1, 99);
+    waits = null;
+    run(10, 4, 1, 99);
+    assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
+    run(15, 4, 1, 99);
+    assertThat(analysis().cause()).isEqualTo(LagCause.UNKNOWN);
+  }
+
+  @Test
   void slowSenderIsNotBlamedOnTheNetwork() {
     inTransit = 0;
     run(20, 4, 1, 99);
@@ -205,7 +215,7 @@ class LagAnalyzerTest {
       received = Math.min(end, received + (long) (receiveRate * MB));
       replayed = Math.min(received, replayed + (long) (replayRate * MB));
       if (waits != null && monitor.needsWaitSamples(standby)) {
-        monitor.setWaitSamples(standby, Collections.nCopies(20, waits));
+        Collections.nCopies(20, waits).forEach(it -> monitor.addWaitSample(standby, it));
       }
       observe(
           0,
