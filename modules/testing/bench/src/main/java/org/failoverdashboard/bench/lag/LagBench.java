@@ -36,6 +36,9 @@ public final class LagBench {
   private static final Duration FAULT = Duration.ofSeconds(25);
   private static final int LIMIT_SECONDS = 180;
 
+  /** The WAL rate is steady only once the table has room for HOT updates. */
+  private static final Duration WARM_UP = Duration.ofSeconds(45);
+
   /** Closer to the end, the polling interval dominates the error. */
   private static final int MIN_REMAINING_SECONDS = 5;
 
@@ -98,7 +101,7 @@ public final class LagBench {
         CliArguments.parse(arguments, Set.of("runs", "seconds", "replay-percent"));
     int runs = options.count("runs", 3);
     int seconds = options.count("seconds", 90);
-    double replayShare = options.count("replay-percent", 4) / 100.0;
+    double replayShare = options.count("replay-percent", 8) / 100.0;
     context.console().print("Starting Failover Dashboard and three servers");
     LagBench bench = new LagBench(context);
     Pgbench.initialize(bench.primary);
@@ -137,15 +140,16 @@ public final class LagBench {
     LabNode network = cluster.nodes().get(2);
     List<Run> results = new ArrayList<>();
     try (Pgbench load = Pgbench.start(primary, "-R200", "-f" + script);
-        ReplayThrottle throttle = new ReplayThrottle(replay, 0)) {
+        ReplayThrottle throttle = new ReplayThrottle(replay, 1)) {
+      context.pause(WARM_UP);
       for (int run = 0; run < runs; run++) {
         long start = walPosition();
         throttle.setShare(0);
-        primary.replicationProxy().fault(network.name(), LinkFault.throttled(1 << 20));
+        primary.replicationProxy().fault(network.name(), LinkFault.throttled(512 << 10));
         context.pause(FAULT);
         long walRate = (walPosition() - start) / FAULT.toSeconds();
         throttle.setShare(replayShare);
-        primary.replicationProxy().fault(network.name(), LinkFault.throttled(walRate * 3 / 2));
+        primary.replicationProxy().fault(network.name(), LinkFault.throttled(walRate * 7 / 4));
         Map<LabNode, List<Reading>> readings = awaitCatchUp(List.of(replay, network));
         load.requireRunning();
         readings.forEach((node, series) ->
