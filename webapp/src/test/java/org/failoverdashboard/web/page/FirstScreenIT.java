@@ -174,6 +174,6 @@ final class FirstScreenIT extends BrowserFaultTestBase {
   }
 
   private Locator nextAction() {
-    return page.locator(".next-step .button");
+    return page.locator(".next-step > .button");
   }
 }
