@@ -43,23 +43,24 @@
     <jakartaee.version>11.0.0</jakartaee.version>
     <microprofile.version>7.1</microprofile.version>
     <microprofile.metrics.version>5.1.1</microprofile.metrics.version>
-    <hibernate.version>7.4.13.Final</hibernate.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <liberty.logging.version>2.0.105</liberty.logging.version>
     <liberty.jwt.version>1.1.105</liberty.jwt.version>
     <postgresql.driver.version>42.7.14</postgresql.driver.version>
-    <redisson.version>4.7.0</redisson.version>
+    <redisson.version>4.8.0</redisson.version>
+    <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.17</slf4j.version>
     <primefaces.version>15.0.13</primefaces.version>
     <smallrye.openapi.version>4.2.0</smallrye.openapi.version>
-    <swagger-ui.version>5.32.0</swagger-ui.version>
+    <swagger-ui.version>5.36.0</swagger-ui.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <jose4j.version>0.9.6</jose4j.version>
-    <oidc.version>11.30</oidc.version>
-    <unboundid.version>7.0.3</unboundid.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <oidc.version>11.39.1</oidc.version>
+    <unboundid.version>7.0.7</unboundid.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <keycloak.version>26.5.6</keycloak.version>
     <flyway.version>13.12.0</flyway.version>
-    <jackson.version>2.22.1</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <commons-io.version>2.20.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -108,6 +109,14 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- Netty publishes security fixes more often than Redisson, which depends on it. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
