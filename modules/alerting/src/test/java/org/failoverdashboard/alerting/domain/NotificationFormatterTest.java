@@ -42,7 +42,7 @@ class NotificationFormatterTest {
     JsonNode attachment = body.path("attachments").path(0);
     assertThat(attachment.path("text").asText())
         .contains("&lt;!channel&gt;")
-        .contains("long queries");
+        .contains("serves stale data");
     assertThat(attachment.path("mrkdwn_in").isArray()).isTrue();
     assertThat(attachment.path("title_link").asText())
         .isEqualTo("https://db.example.com/clusters/orders");
