@@ -223,7 +223,7 @@ public final class RuleTable {
               "the primary is running, and clients may still reach it"),
           row(
                   LEFT_DETACHED,
-                  "the primary has been unavailable for the silence limit, no failover"
+                  "the primary has been unavailable for the unresponsive timeout, no failover"
                       + " is recorded, and all other nodes are standbys without an upstream",
                   facts -> facts.standbysLeftDetached() && facts.unverifiableStandbys().isEmpty(),
                   DecisionOutcome.ASK_WITNESSES,

@@ -35,7 +35,6 @@ class VocabularyTest {
   @Test
   void manualUsesStandardTerms() throws IOException {
     assertThat(DocumentsTest.pages())
-        .filteredOn(page -> !page.startsWith(DocumentsTest.ROOT.resolve("docs/development/adr")))
         .hasSizeGreaterThan(20)
         .allSatisfy(page -> assertThat(inMarkdown(Files.readString(page))).isEmpty());
   }
