@@ -1,8 +1,13 @@
 package org.failoverdashboard.web.rest;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import org.eclipse.microprofile.openapi.OASFactory;
@@ -13,8 +18,8 @@ import org.eclipse.microprofile.openapi.models.Paths;
 import org.eclipse.microprofile.openapi.models.media.Schema;
 
 /**
- * Completes the generated OpenAPI document with error responses, stable schema names and path
- * aliases. The build runs it; see {@code openapi.properties}.
+ * Completes the generated OpenAPI document with error responses, stable schema names, descriptions
+ * and path aliases. The build runs it; see {@code openapi.properties}.
  */
 public final class OpenApiFilter implements OASFilter {
   static final String ROOT = "/api/v1";
@@ -32,8 +37,20 @@ public final class OpenApiFilter implements OASFilter {
   @Override
   public void filterOpenAPI(OpenAPI document) {
     new ProblemResponses().filterOpenAPI(document);
-    new SchemaNames(document).apply(references);
+    new SchemaNames(document, load("schema-names.properties")).apply(references);
+    var descriptions = new SchemaDescriptions(load("schema-descriptions.properties"));
+    document.getComponents().getSchemas().forEach(descriptions::apply);
     addAliases(document.getPaths());
+  }
+
+  static Properties load(String resource) {
+    try (InputStream file = OpenApiFilter.class.getResourceAsStream(resource)) {
+      Properties properties = new Properties();
+      properties.load(Objects.requireNonNull(file, resource));
+      return properties;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void addAliases(Paths paths) {

@@ -1,12 +1,8 @@
 package org.failoverdashboard.web.rest;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -32,16 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class SchemaNames {
   private final OpenAPI document;
   private final Map<String, Schema> schemas;
-  private final Properties uses = new Properties();
+  private final Properties uses;
 
-  SchemaNames(OpenAPI document) {
+  SchemaNames(OpenAPI document, Properties uses) {
     this.document = document;
+    this.uses = uses;
     schemas = new TreeMap<>(document.getComponents().getSchemas());
-    try (InputStream file = SchemaNames.class.getResourceAsStream("schema-names.properties")) {
-      uses.load(Objects.requireNonNull(file));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Renames the schemas of the document, and the given references to them. */
