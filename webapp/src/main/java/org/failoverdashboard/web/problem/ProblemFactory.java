@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.problem;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import jakarta.ws.rs.WebApplicationException;
 import java.sql.SQLException;
@@ -26,11 +27,8 @@ public final class ProblemFactory {
   private static final int UNAVAILABLE = 503;
   private static final int DEEPEST = 20;
 
-  /**
-   * Connection exceptions, insufficient resources, operator intervention, system errors: PostgreSQL
-   * manual, appendix A, "PostgreSQL Error Codes".
-   */
-  private static final Set<String> UNAVAILABLE_CLASSES = Set.of("08", "53", "57", "58");
+  /** The SQLSTATE of a statement that timed out or was cancelled. */
+  private static final String QUERY_CANCELED = "57014";
 
   private ProblemFactory() {}
 
@@ -172,10 +170,8 @@ public final class ProblemFactory {
   }
 
   private static boolean isDatabaseUnavailable(SQLException failure) {
-    String state = failure.getSQLState();
     return failure instanceof SQLTransientException
         || failure instanceof SQLRecoverableException
-        || state == null
-        || state.length() >= 2 && UNAVAILABLE_CLASSES.contains(state.substring(0, 2));
+|| SqlErrors.isOutage(failure) || QUERY_CANCELED.equals(failure.getSQLState());
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -8,15 +10,9 @@ import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.SingletonBean;
 
-/** Runs work in a control database transaction. */
+/** Runs transactions on the control database, and refuses them until its schema is migrated. */
 @SingletonBean
 final class AlertTransactions {
-  /** The statements of one transaction. */
-  @FunctionalInterface
-  interface Work<T> {
-    T on(Connection connection) throws SQLException;
-  }
-
   private final DataSource control;
   private final ControlDatabase database;
 
@@ -29,22 +25,8 @@ final class AlertTransactions {
   /**
    * @throws ControlDatabaseException if the transaction fails
    */
-  <T> T run(Work<T> work) {
+  <T> T run(Transactions.Work<T, RuntimeException> work) {
     database.requireMigrated();
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        T done = work.on(connection);
-        connection.commit();
-        return done;
-      } catch (SQLException | RuntimeException failure) {
-        connection.rollback();
-        throw failure;
-      } finally {
-        connection.setAutoCommit(true);
-      }
-    } catch (SQLException failure) {
-      throw new ControlDatabaseException("The control database is unavailable.", failure);
-    }
+    return SqlErrors.unchecked(() -> Transactions.call(control, work));
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -70,8 +72,8 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
                         + " has not tripped. Each instance has its own; send the request"
                         + " to one whose breaker has tripped."));
     own(told.id());
-    ControlSql.unchecked(() ->
-        ControlSql.transaction(
+    SqlErrors.unchecked(() ->
+        Transactions.call(
             database,
             connection -> {
               Sql.update(connection, INSERT, told.id(), by.kind(), by.name(), why);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -51,12 +52,10 @@ final class BackupLoader {
     requireEmpty();
     requireKnownVersion();
     Flyway.configure().dataSource(target).target(manifest.schemaVersion()).load().migrate();
-    try (Connection connection = target.getConnection()) {
-      connection.setAutoCommit(false);
+    Transactions.run(target, connection -> {
       fill(connection);
       amendment.amend(connection);
-      connection.commit();
-    }
+});
     verifyChain();
   }
 

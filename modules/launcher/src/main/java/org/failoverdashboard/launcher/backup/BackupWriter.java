@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,9 +26,13 @@ final class BackupWriter {
    * @param now the timestamp for the manifest
    */
   BackupManifest write(Path file, Instant now) throws SQLException, IOException {
-    try (ArchiveWriter archive = new ArchiveWriter(file);
-        Connection connection = control.getConnection()) {
-      beginSnapshot(connection);
+    try (ArchiveWriter archive = new ArchiveWriter(file)) {
+return Transactions.snapshot(control, connection -> write(connection, archive, now));
+}}
+
+private BackupManifest write(Connection connection, ArchiveWriter archive, Instant now) throws SQLException, IOException {
+// Fixes the output formats. Local settings also work through a connection pooler.
+Sql.execute(connection, "set local timezone = 'UTC'; set local datestyle = 'ISO, YMD'", "set local intervalstyle = 'postgres'; set local extra_float_digits = 1");
       SchemaCatalog catalog = new SchemaCatalog(connection);
       List<BackupManifest.Table> tables = new ArrayList<>();
       for (String table : catalog.tables()) {
@@ -53,21 +58,8 @@ final class BackupWriter {
               chain.intact(),
               tables);
       archive.finish(manifest);
-      return manifest;
-    }
+return manifest;
   }
 
-  /**
-   * Starts a snapshot transaction with fixed output formats. The settings are transaction-local, so
-   * that they work through a connection pooler.
-   */
-  static void beginSnapshot(Connection connection) throws SQLException {
-    connection.setAutoCommit(false);
-    connection.setReadOnly(true);
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("set transaction isolation level repeatable read");
-      statement.execute("set local timezone = 'UTC'; set local datestyle = 'ISO, YMD'");
-      statement.execute("set local intervalstyle = 'postgres'; set local extra_float_digits = 1");
-    }
-  }
+
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -254,9 +255,9 @@ class BackupCommandIT {
         }
         connection.rollback();
         another.rollback();
-        BackupWriter.beginSnapshot(connection);
-        assertThat(text(connection, "show transaction_isolation")).isEqualTo("repeatable read");
-      }
+}
+String isolation = Transactions.snapshot(pooled, connection -> text(connection, "show transaction_isolation"));
+assertThat(isolation).isEqualTo("repeatable read");
 
       BackupManifest taken =
           new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.faults;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -132,7 +133,7 @@ final class StoredInventory extends FixedInventory {
   }
 
   void apply(InventoryEdit.Maintenance edit, Actor by) {
-    ControlSql.unchecked(() ->
+    SqlErrors.unchecked(() ->
         Sql.update(
             database,
             """

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.archive;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -105,7 +107,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
   }
 
   void update(Cluster cluster, ArchiveGapRules rules) throws SQLException {
-    ControlSql.transaction(database, connection -> update(connection, cluster, rules))
+    Transactions.call(database, connection -> update(connection, cluster, rules))
         .forEach(emitter::publish);
   }
 
@@ -161,11 +163,11 @@ public final class ArchiveGapStore implements ArchiveGapService {
   public void dismiss(Cluster cluster, Actor actor, @Nullable String reason) {
     String validated = ReasonValidator.required(reason);
     try {
-      ControlSql.transaction(database, connection -> dismiss(connection, cluster, actor, validated))
+      Transactions.call(database, connection -> dismiss(connection, cluster, actor, validated))
           .forEach(emitter::publish);
       refresh();
     } catch (SQLException failure) {
-      throw ControlSql.unavailable(failure);
+      throw SqlErrors.translate(failure);
     }
   }
 

@@ -1,7 +1,9 @@
 package org.failoverdashboard.failover.internal.hosts;
 
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
+import static org.failoverdashboard.common.postgres.SqlErrors.unchecked;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -117,7 +119,7 @@ public final class HostAccessStore implements HostAccessService {
       if (Objects.equals(nodes.get(node.id()), access)) {
         return;
       }
-      ControlSql.transaction(
+      Transactions.call(
           database,
           connection -> {
             int rows =
@@ -137,7 +139,7 @@ public final class HostAccessStore implements HostAccessService {
       emitter.publish(event);
       refresh();
     } catch (SQLException failure) {
-      throw ControlSql.unavailable(failure);
+      throw SqlErrors.translate(failure);
     }
   }
 

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.lost;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -152,7 +154,7 @@ public final class LostTransactionStore implements LostTransactionService {
       return Sql.list(
           database, REPORTS, row -> summary(row, lossless).report(row.getBoolean(3)), incident);
     } catch (SQLException failure) {
-      throw ControlSql.unavailable(failure);
+      throw SqlErrors.translate(failure);
     }
   }
 
@@ -179,7 +181,7 @@ public final class LostTransactionStore implements LostTransactionService {
       }
       return found.map(Download::rows);
     } catch (SQLException failure) {
-      throw ControlSql.unavailable(failure);
+      throw SqlErrors.translate(failure);
     }
   }
 
@@ -195,7 +197,7 @@ public final class LostTransactionStore implements LostTransactionService {
             "downloaded the %s rows of %s"
                 .formatted(rows.lossExcluded() ? "unacknowledged" : "lost", table),
             Map.of("incident", incident.toString(), "table", table, "rows", rows.rows().size()));
-    ControlSql.transaction(
+    Transactions.call(
         database,
         connection -> {
           events.append(connection, List.of(event));

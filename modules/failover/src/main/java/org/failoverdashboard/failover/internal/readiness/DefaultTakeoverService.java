@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unavailable;
+import static org.failoverdashboard.common.postgres.SqlErrors.translate;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public record DefaultTakeoverService(
     try {
       titles.recordTakeover(cluster.id(), number.get(), told);
     } catch (SQLException failure) {
-      throw unavailable(failure);
+      throw translate(failure);
     }
     readiness.invalidate(cluster.id());
     emitter.publish(told);

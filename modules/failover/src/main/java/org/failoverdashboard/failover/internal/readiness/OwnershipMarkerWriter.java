@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 
 import java.lang.System.Logger;
@@ -132,7 +133,7 @@ public final class OwnershipMarkerWriter {
    */
   static boolean write(Connection connection, String before, String hold) throws SQLException {
     execute(connection, "set application_name = 'failover-dashboard: hold'");
-    connection.setAutoCommit(false);
+return Transactions.call(connection, _ -> {
     execute(connection, "set transaction read write");
     execute(connection, "set local synchronous_commit = local");
     execute(connection, ALONE);
@@ -141,14 +142,13 @@ public final class OwnershipMarkerWriter {
             connection,
             UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
     if (!unchanged.equals("t")) {
-      connection.rollback();
       return false;
     }
     execute(
         connection,
         "alter role current_user in database template0 set application_name = '%s'"
             .formatted(hold.replace("'", "''")));
-    connection.commit();
-    return true;
+return true;
+});
   }
 }

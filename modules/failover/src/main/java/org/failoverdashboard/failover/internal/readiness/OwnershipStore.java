@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -119,7 +120,7 @@ public final class OwnershipStore {
 
   /** Stores a takeover together with its event. */
   public void recordTakeover(ClusterId cluster, int taken, DomainEvent told) throws SQLException {
-    ControlSql.transaction(
+    Transactions.call(
         database,
         connection -> {
           Sql.update(

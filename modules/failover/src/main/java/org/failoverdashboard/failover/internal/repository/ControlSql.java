@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.repository;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
@@ -13,57 +15,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Provides transactions, error translation and idempotency lookups for the control database. */
 public final class ControlSql {
-  /** SQLSTATE classes that a retry cannot fix (PostgreSQL manual, appendix A). */
-  private static final Set<String> REFUSALS = Set.of("22", "23", "42");
-
   private ControlSql() {}
 
-  @FunctionalInterface
-  public interface Work<T extends @Nullable Object> {
-    T in(Connection connection) throws SQLException;
-  }
-
-  @FunctionalInterface
-  public interface ControlQuery<T extends @Nullable Object> {
-    T ask() throws SQLException;
-  }
-
-  /** Runs a query, and translates an SQL error to an unchecked exception. */
-  public static <T extends @Nullable Object> T unchecked(ControlQuery<T> controlQuery) {
-    try {
-      return controlQuery.ask();
-    } catch (SQLException failure) {
-      throw unavailable(failure);
-    }
+  public static <T extends @Nullable Object> T unchecked(SqlErrors.Query<T> query) {
+    return SqlErrors.unchecked(query);
   }
 
   public static ControlDatabaseException unavailable(SQLException failure) {
-    String state = String.valueOf(failure.getSQLState());
-    if (REFUSALS.stream().noneMatch(state::startsWith)) {
-      return new ControlDatabaseException(
-          "The control database is unavailable. Try again later.", failure);
-    }
-    String refusal = Sql.errorSummary(failure);
-    return new ControlDatabaseException(
-        "The control database rejected the request: " + refusal, failure);
+    return SqlErrors.translate(failure);
   }
 
-  /** Runs the work in one transaction. */
-  public static <T extends @Nullable Object> T transaction(DataSource database, Work<T> work)
+  public static <T extends @Nullable Object> T transaction(DataSource database, Transactions.Work<T, RuntimeException> work)
       throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        T done = work.in(connection);
-        connection.commit();
-        return done;
-      } catch (SQLException | RuntimeException failure) {
-        connection.rollback();
-        throw failure;
-      } finally {
-        connection.setAutoCommit(true);
-      }
-    }
+    return Transactions.call(database, work);
   }
 
   /** The sender, idempotency key and digest of a request. */

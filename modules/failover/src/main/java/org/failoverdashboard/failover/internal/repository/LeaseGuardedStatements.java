@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.internal.repository;
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.NOT_LEADING;
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -93,7 +94,7 @@ public final class LeaseGuardedStatements {
    */
   boolean all(long token, List<Change> changes) throws FailoverLogException {
     try {
-      return ControlSql.transaction(
+      return Transactions.call(
           database,
           connection -> {
             int made = 0;

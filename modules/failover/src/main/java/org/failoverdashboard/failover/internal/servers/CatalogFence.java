@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 
 import java.sql.Connection;
@@ -121,18 +122,13 @@ final class CatalogFence {
     if (names == null || !FencingStandbyNames.isFencingValue(names)) {
       return false;
     }
-    connection.setAutoCommit(false);
     try {
-      execute(connection, "set transaction read write");
-      execute(connection, "set local synchronous_commit = local");
-      execute(connection, change);
-      connection.commit();
+Transactions.run(connection, _ -> {execute(connection, "set transaction read write");
+execute(connection, "set local synchronous_commit = local");
+execute(connection, change);});
       return true;
     } catch (SQLException refused) {
-      connection.rollback();
       return false;
-    } finally {
-      connection.setAutoCommit(true);
     }
   }
 }

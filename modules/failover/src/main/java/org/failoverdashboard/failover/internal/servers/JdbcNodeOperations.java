@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
@@ -315,14 +316,10 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   /** Waits for its own disk only (PostgreSQL manual, 19.5.1, {@code synchronous_commit}). */
   private static WriteDurability write(Connection connection) throws SQLException {
-    connection.setAutoCommit(false);
-    try {
+Transactions.run(connection, _ -> {
       execute(connection, "set local synchronous_commit = local");
       execute(connection, MESSAGE);
-      connection.commit();
-    } finally {
-      connection.setAutoCommit(true);
-    }
+});
     boolean waits = !text(connection, "show synchronous_standby_names").isEmpty();
     return waits ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
   }

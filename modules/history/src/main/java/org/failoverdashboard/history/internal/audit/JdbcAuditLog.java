@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.audit;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -80,17 +81,9 @@ public final class JdbcAuditLog implements AuditLog {
         AuditSql.isSelective(query)
             ? AuditSql.indexed(query, null, query.words(), null)
             : AuditSql.plain(query, null, Integer.MAX_VALUE);
-    try (Connection connection = control.getConnection()) {
-      // PostgreSQL hands out rows in parts only inside of a transaction.
-      connection.setAutoCommit(false);
-      connection.setReadOnly(true);
-      try {
-        hand(connection, sql, auditEventConsumer);
-      } finally {
-        connection.rollback();
-        connection.setReadOnly(false);
-        connection.setAutoCommit(true);
-      }
+    try {
+      // The driver fetches rows in batches only inside a transaction.
+      Transactions.<X>run(control, connection -> hand(connection, sql, auditEventConsumer));
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }

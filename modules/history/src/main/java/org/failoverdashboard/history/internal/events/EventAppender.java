@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -59,22 +60,16 @@ public final class EventAppender {
     this.control = control;
   }
 
-  /** A part of a transaction of its own. */
-  interface Work<T> {
-    T in(Connection connection) throws SQLException;
-  }
+
 
   /** Appends all of them, in their order, or none. */
   public void append(List<EventContent> events) throws SQLException {
-    transaction(connection -> {
-      append(connection, events);
-      return events.size();
-    });
+Transactions.run(control, connection -> append(connection, events));
   }
 
   /** Returns the stream version to pass to {@link #append(DomainEvent, long)}. */
   public long version(String stream) throws SQLException {
-    return transaction(connection -> version(connection, stream));
+    return Transactions.call(control, connection -> version(connection, stream));
   }
 
   /**
@@ -84,14 +79,13 @@ public final class EventAppender {
    * @throws StaleVersionException when something else was appended since; then this one is not
    */
   public void append(DomainEvent event, long seen) throws SQLException {
-    transaction(connection -> {
+Transactions.run(control, connection -> {
       lock(connection);
       long now = version(connection, event.stream());
       if (now != seen) {
         throw new StaleVersionException("The history of " + event.stream(), seen, now);
       }
       appendTo(connection, List.of(event));
-      return now;
     });
   }
 
@@ -99,19 +93,7 @@ public final class EventAppender {
     return ends(connection, Set.of(stream)).getOrDefault(stream, HashChain.START).version();
   }
 
-  <T> T transaction(Work<T> work) throws SQLException {
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        T done = work.in(connection);
-        connection.commit();
-        return done;
-      } catch (SQLException | RuntimeException e) {
-        rollBack(connection, e);
-        throw e;
-      }
-    }
-  }
+
 
   /** Appends events in the transaction of the change that they describe. */
   public static void appendTo(Connection connection, List<DomainEvent> events) throws SQLException {
@@ -203,11 +185,5 @@ public final class EventAppender {
     statement.setBytes(14, HexFormat.of().parseHex(link.hash()));
   }
 
-  public static void rollBack(Connection connection, Exception because) {
-    try {
-      connection.rollback();
-    } catch (SQLException e) {
-      because.addSuppressed(e);
-    }
-  }
+
 }

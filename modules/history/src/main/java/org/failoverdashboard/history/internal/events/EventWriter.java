@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -190,7 +191,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
     try {
       appender.append(events);
     } catch (SQLException e) {
-      if (!refusesContent(e)) {
+      if (!SqlErrors.isInvalidData(e)) {
         throw e;
       }
       storeOneByOne(events);
@@ -203,7 +204,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       try {
         appender.append(List.of(event));
       } catch (SQLException e) {
-        if (!refusesContent(e)) {
+        if (!SqlErrors.isInvalidData(e)) {
           throw e;
         }
         lost(event.type(), event.id(), e);
@@ -211,12 +212,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
     }
   }
 
-  /** Data exceptions, violated constraints, exceeded limits: trying again changes nothing. */
-  private static boolean refusesContent(SQLException e) {
-    String state = e.getSQLState();
-    return state != null
-        && (state.startsWith("22") || state.startsWith("23") || state.startsWith("54"));
-  }
+
 
   private void batchDone() {
     queue.done(taken);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -115,8 +116,7 @@ public final class JdbcEventStore implements EventStore {
         return;
       }
     }
-    new EventAppender(control)
-        .transaction(connection -> {
+    Transactions.call(control, connection -> {
           // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
           return appendAll(connection, recovered(connection))

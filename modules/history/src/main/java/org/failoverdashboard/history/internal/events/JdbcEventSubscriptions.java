@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,20 +51,10 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
 
   @Override
   public int deliver(String name, Set<String> types, Subscriber subscriber) {
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        OptionalLong position = hold(connection, name);
-        int taken =
-            position.isEmpty()
-                ? 0
-                : deliver(connection, name, position.getAsLong(), types, subscriber);
-        connection.commit();
-        return taken;
-      } catch (SQLException | RuntimeException e) {
-        EventAppender.rollBack(connection, e);
-        throw e;
-      }
+try { return Transactions.call(control, connection -> {
+ OptionalLong position = hold(connection, name);
+ return position.isEmpty() ? 0 : deliver(connection, name, position.getAsLong(), types, subscriber);
+});
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.past;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -62,18 +63,9 @@ public final class InventoryReplay {
   }
 
   /** Both are read as of one moment: an edit and its events are in both or in neither. */
-  public InventoryVerification compare() throws SQLException {
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        // Of this transaction: a pooler gives the next one another session.
-        Sql.execute(connection, "set transaction isolation level repeatable read");
-        return replayed(connection).compare(stored(connection));
-      } finally {
-        connection.rollback();
-      }
-    }
-  }
+public InventoryVerification compare() throws SQLException {
+return Transactions.snapshot(control, connection -> replayed(connection).compare(stored(connection)));
+}
 
   private static InventoryStates replayed(Connection connection) throws SQLException {
     InventoryStates told = new InventoryStates();

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.retention;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -88,20 +89,13 @@ public final class EventRetention {
   }
 
   private long retireSome() throws SQLException {
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
+    return Transactions.call(control, connection -> {
         Gone gone = ask(connection);
         if (!gone.retired().isEmpty()) {
           EventAppender.appendTo(connection, toEvents(gone));
         }
-        connection.commit();
         return gone.retired().stream().mapToLong(PurgedEvents::events).sum();
-      } catch (SQLException | RuntimeException e) {
-        EventAppender.rollBack(connection, e);
-        throw e;
-      }
-    }
+});
   }
 
   private List<DomainEvent> toEvents(Gone gone) throws SQLException {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -80,22 +81,15 @@ public final class SampleRollup {
 
   /** Whether there was one. */
   private boolean next(SampleResolution level) throws SQLException {
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
+    return Transactions.call(control, connection -> {
         Optional<Instant> due = claim(connection, level);
         if (due.isPresent()) {
           Instant at = due.get();
           SamplePartitions.make(connection, level, at, at);
           Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
         }
-        connection.commit();
         return due.isPresent();
-      } catch (SQLException | RuntimeException e) {
-        connection.rollback();
-        throw e;
-      }
-    }
+});
   }
 
   private static Optional<Instant> claim(Connection connection, SampleResolution level)

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,22 +74,18 @@ public final class SampleStore {
 
   private void write(List<NodeSample> samples, String copy, List<String> before, List<String> after)
       throws SQLException {
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
+    try { Transactions.run(control, connection -> {
         learnSeries(connection, samples);
         Sql.execute(connection, before.toArray(String[]::new));
         copy(connection, copy, SampleCopy.lines(samples, series));
         Sql.execute(connection, after.toArray(String[]::new));
         MonitoredPeriods.record(connection, observer, samples);
         markDue(connection, samples);
-        connection.commit();
-      } catch (SQLException | RuntimeException e) {
-        series.clear();
-        EventAppender.rollBack(connection, e);
-        throw e;
-      }
-    }
+});
+} catch (SQLException | RuntimeException e) {
+series.clear();
+throw e;
+}
   }
 
   private static void copy(Connection connection, String copy, byte[] lines) throws SQLException {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -142,18 +143,14 @@ public final class SampleWriter implements Runnable, SampleBacklog {
     try {
       store.appendAgain(samples);
     } catch (SQLException e) {
-      if (!refusesContent(e)) {
+      if (!SqlErrors.isInvalidData(e)) {
         throw e;
       }
       lost(samples.size(), e);
     }
   }
 
-  /** No partition reaches that far, or a value cannot be kept: trying again changes nothing. */
-  private static boolean refusesContent(SQLException e) {
-    String state = e.getSQLState();
-    return state != null && (state.startsWith("22") || state.startsWith("23"));
-  }
+
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
   private void lost(int count, SQLException because) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.internal.secrets;
 
+import org.failoverdashboard.common.postgres.Transactions;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -104,17 +105,10 @@ public final class SecretKeyRotation {
     AesGcmCipher before = AesGcmCipher.of(previous, PREVIOUS, random);
     SecretKeyRotation rotation =
         new SecretKeyRotation(AesGcmCipher.of(key, random), before, leaving);
-    try (Connection connection = control.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
+    return Transactions.call(control, connection -> {
         Map<String, Integer> done = rotation.all(connection);
-        connection.commit();
         return new KeyRotationResult(done, List.copyOf(rotation.left));
-      } catch (SQLException | RuntimeException failure) {
-        connection.rollback();
-        throw failure;
-      }
-    }
+});
   }
 
   private Map<String, Integer> all(Connection connection) throws SQLException {

@@ -179,7 +179,6 @@ public final class HistoryBench {
         connection = open;
       }
       Connection target = open;
-      target.setAutoCommit(true);
       return proxy(
           Connection.class,
           (method, arguments) ->

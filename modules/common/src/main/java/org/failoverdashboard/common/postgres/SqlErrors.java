@@ -1,0 +1,55 @@
+package org.failoverdashboard.common.postgres;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.jspecify.annotations.Nullable;
+
+/** Classifies errors of the control database by SQLSTATE (PostgreSQL manual, appendix A). */
+public final class SqlErrors {
+  private SqlErrors() {}
+
+  /** Code that accesses the control database. */
+  @FunctionalInterface
+  public interface Query<T extends @Nullable Object> {
+    T run() throws SQLException;
+  }
+
+  /** Runs the query, and throws an SQL error as a {@link ControlDatabaseException}. */
+  public static <T extends @Nullable Object> T unchecked(Query<T> query) {
+    try {
+      return query.run();
+    } catch (SQLException failure) {
+      throw translate(failure);
+    }
+  }
+
+  /** Returns an exception that advises a retry only if a retry can succeed. */
+  public static ControlDatabaseException translate(SQLException failure) {
+    return new ControlDatabaseException(
+        isInvalidData(failure) || hasState(failure, "42")
+            ? "The control database rejected the request: " + Sql.errorSummary(failure)
+            : "The control database is unavailable. Try again later.",
+        failure);
+  }
+
+  /** Whether the values are invalid, violate a constraint or exceed a limit. A retry fails too. */
+  public static boolean isInvalidData(SQLException failure) {
+    return hasState(failure, "22", "23", "54");
+  }
+
+  /**
+   * Whether the error concerns the whole database rather than one statement: connection, read-only,
+   * authentication, missing database, resources, shutdown or I/O. An error without an SQLSTATE
+   * comes from the pool or the driver.
+   */
+  public static boolean isOutage(SQLException failure) {
+    return failure.getSQLState() == null
+        || hasState(failure, "08", "25006", "28", "3D", "53", "57P", "58");
+  }
+
+  private static boolean hasState(SQLException failure, String... prefixes) {
+    String state = failure.getSQLState();
+    return state != null && Arrays.stream(prefixes).anyMatch(state::startsWith);
+  }
+}
