@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -129,7 +130,7 @@ public final class PostgresServer implements AutoCloseable {
       throw PostgresFailures.of("Cannot configure TLS of " + settings.name(), settings, e);
     }
     try (Connection connection = connect("postgres")) {
-      Sql.execute(connection, "alter system set ssl = on", "select pg_reload_conf()");
+      AlterSystem.writeAndReload(connection, "ssl", "on");
     }
   }
 

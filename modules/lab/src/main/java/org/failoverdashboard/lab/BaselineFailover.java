@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -65,8 +66,7 @@ public final class BaselineFailover {
       return replace(
           primary,
           () -> {
-            execute(session, "alter system set default_transaction_read_only = on");
-            execute(session, "select pg_reload_conf()");
+            AlterSystem.writeAndReload(session, "default_transaction_read_only", "on");
             execute(
                 session,
                 "select pg_terminate_backend(pid) from pg_stat_activity where usename <> current_user and backend_type = 'client backend'");
@@ -88,7 +88,7 @@ public final class BaselineFailover {
       execute(ahead.control, "select pg_promote(false)");
       until(ahead.control, "not pg_is_in_recovery()");
       double promoted = since(start);
-      setUpstream(behind.control, cluster.conninfo(behind.node, ahead.node));
+      AlterSystem.writeAndReload(behind.control, "primary_conninfo", cluster.conninfo(behind.node, ahead.node));
       ahead.writer.commit(time.now().toEpochMilli(), time.now());
       return new Moments(detected, promoted, since(start));
     }
@@ -109,7 +109,7 @@ public final class BaselineFailover {
     }
 
     void detach() throws SQLException, InterruptedException {
-      setUpstream(control, "");
+      AlterSystem.writeAndReload(control, "primary_conninfo", "");
       until(
           control, "not exists (select from pg_stat_activity where backend_type = 'walreceiver')");
       received =
@@ -154,11 +154,7 @@ public final class BaselineFailover {
     }
   }
 
-  private static void setUpstream(Connection standby, String conninfo) throws SQLException {
-    String literal = standby.unwrap(PGConnection.class).escapeLiteral(conninfo);
-    execute(standby, "alter system set primary_conninfo = '" + literal + "'");
-    execute(standby, "select pg_reload_conf()");
-  }
+
 
   private static void execute(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {

@@ -146,6 +146,12 @@ public final class Sql {
     }
   }
 
+  /** Quotes a string so that {@code standard_conforming_strings} does not affect its value. */
+  public static String literal(String value) {
+    String quoted = "'" + value.replace("'", "''") + "'";
+    return value.contains("\\") ? "E" + quoted.replace("\\", "\\\\") : quoted;
+  }
+
   /** Unwraps a batch failure, whose own message quotes a whole row. */
   public static SQLException withoutRows(SQLException failure) {
     SQLException why = failure.getNextException();

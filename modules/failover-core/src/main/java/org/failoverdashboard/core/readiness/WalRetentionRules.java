@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.readiness;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.util.Optional;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -34,12 +35,12 @@ public final class WalRetentionRules {
             .map(Fact::name)
             .findFirst();
     if (policy.walRetentionBytes() == 0 || isSetByUser(server)) {
-      return managed.map(_ -> "ALTER SYSTEM RESET wal_keep_size");
+      return managed.map(_ -> AlterSystem.statement("wal_keep_size", null));
     }
     String wanted = policy.walRetentionBytes() + "B";
     return managed.filter(wanted::equals).isPresent()
         ? Optional.empty()
-        : Optional.of("ALTER SYSTEM SET wal_keep_size = '" + wanted + "'");
+        : Optional.of(AlterSystem.statement("wal_keep_size", wanted));
   }
 
   static boolean isSetByUser(ServerInspection server) {

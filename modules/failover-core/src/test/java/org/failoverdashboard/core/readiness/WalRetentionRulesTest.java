@@ -18,13 +18,13 @@ class WalRetentionRulesTest {
   @CsvSource(
       quoteCharacter = '"',
       value = {
-        "1000,    ,     , ALTER SYSTEM SET wal_keep_size = '1000B'",
-        "1000,   0, 500B, ALTER SYSTEM SET wal_keep_size = '1000B'",
+        "1000,    ,     , alter system set wal_keep_size = '1000B'",
+        "1000,   0, 500B, alter system set wal_keep_size = '1000B'",
         "1000,    , 1000B,",
         "1000, 1MB,     ,",
         "1000,    ,    0,",
-        "1000, 8GB, 1000B, ALTER SYSTEM RESET wal_keep_size",
-        "   0,    , 1000B, ALTER SYSTEM RESET wal_keep_size",
+        "1000, 8GB, 1000B, alter system reset wal_keep_size",
+        "   0,    , 1000B, alter system reset wal_keep_size",
         "   0,    ,  1GB,"
       })
   void appliesThePolicyUnlessAUserHasSetAValue(

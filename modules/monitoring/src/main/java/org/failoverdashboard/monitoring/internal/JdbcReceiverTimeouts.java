@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.ResultSet;
@@ -73,14 +74,12 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
     LOG.log(Level.INFO, "wal_receiver_timeout of {0}: {1}", standby.name(), setting);
     execute(
         standby,
-        setting == null
-            ? "alter system reset wal_receiver_timeout"
-            : "alter system set wal_receiver_timeout = '" + setting.replace("'", "''") + "'");
+        AlterSystem.statement("wal_receiver_timeout", setting));
   }
 
   @Override
   public void reload(Node standby) throws NodeException, InterruptedException {
-    execute(standby, "select pg_reload_conf()");
+    execute(standby, AlterSystem.RELOAD);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
@@ -31,19 +33,18 @@ final class AlterSystemCheck {
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
   /**
-   * Builds the test statement for a setting that only a failover changes. Empty while an earlier
+   * Reads a setting that only a failover changes, to rewrite it. Returns no row while an earlier
    * test is running: on a hung disk, retries would use up all connections.
    */
   private static final String AS_IT_STANDS =
       """
-      select case when exists (select from pg_stat_activity where pid <> pg_backend_pid()
+      select (select setting from pg_file_settings
+         where name = 'primary_slot_name' and sourcefile like '%/postgresql.auto.conf'
+         order by seqno desc limit 1)
+      where not exists (select from pg_stat_activity where pid <> pg_backend_pid()
           and application_name = 'failover-dashboard' and state = 'active'
           and query ilike '%alter system%')
-        or exists (select from pg_file_settings where {unread}) then '' else coalesce(
-        (select format('alter system set primary_slot_name = %L', setting) from pg_file_settings
-         where name = 'primary_slot_name' and sourcefile like '%/postgresql.auto.conf'
-         order by seqno desc limit 1),
-        'alter system reset primary_slot_name') end
+        and not exists (select from pg_file_settings where {unread})
       """
           .replace("{unread}", FileSettingsSql.PARSE_ERROR);
 
@@ -111,8 +112,8 @@ final class AlterSystemCheck {
   }
 
   private static List<Fact> tried(Connection connection) throws SQLException {
-    String statement = text(connection, AS_IT_STANDS);
-    if (statement.isEmpty()) {
+    String statement = Sql.first(connection, AS_IT_STANDS, row -> AlterSystem.statement("primary_slot_name", row.getString(1)));
+ if (statement == null) {
       if (text(connection, HUNG).equals("t")) {
         return List.of(
             new Fact(Kind.UNWRITTEN_SETTING, "the statement hangs; check the disk", "", ""));

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,7 @@ final class WalRetentionWriter {
           TIMEOUT,
           session -> {
             NodeSql.execute(session, statement);
-            return NodeSql.text(session, "select pg_reload_conf()");
+            return NodeSql.text(session, AlterSystem.RELOAD);
           });
     } catch (SQLException error) {
       LOG.log(

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
@@ -124,8 +126,7 @@ final class ConfigurationFence {
    */
   record Settings(@Nullable String names, @Nullable String commit, String level) {}
 
-  static final String READ_ONLY = "alter system set default_transaction_read_only = on";
-  static final String RELOAD = "select pg_reload_conf()";
+  static final String READ_ONLY = AlterSystem.statement("default_transaction_read_only", "on");
 
   private static final String IN_FORCE =
       "select %s or current_setting('default_transaction_read_only')::bool"
@@ -158,7 +159,7 @@ final class ConfigurationFence {
   /**
    * Waits for the reload, and returns the result of the last statement.
    *
-   * @param first statements that end with {@link #RELOAD}
+   * @param first statements that end with {@link AlterSystem#RELOAD}
    */
   private static int putInForce(Connection connection, String last, String... first)
       throws SQLException {
@@ -190,7 +191,7 @@ final class ConfigurationFence {
   }
 
   /**
-   * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link #RELOAD}.
+   * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link AlterSystem#RELOAD}.
    *
    * @param term the term of a switchover, which requires every setting; empty for a best-effort
    *     fence
@@ -212,13 +213,13 @@ final class ConfigurationFence {
       throws SQLException {
     String names = FencingStandbyNames.encode(before.names(), commit, term);
     if (!names.equals(before.names())) {
-      put(connection, "synchronous_standby_names", names);
+      AlterSystem.write(connection, "synchronous_standby_names", names);
     }
   }
 
   private static boolean waits(Connection connection, boolean lenient) throws SQLException {
     try {
-      execute(connection, "alter system set synchronous_commit = on");
+      AlterSystem.write(connection, "synchronous_commit", "on");
       return true;
     } catch (SQLException refused) {
       if (lenient && FORBIDDEN.equals(refused.getSQLState())) {
@@ -253,12 +254,11 @@ final class ConfigurationFence {
     if (names != null && FencingStandbyNames.isFencingValue(names)) {
       String commit = FencingStandbyNames.replacedCommit(names);
       if (commit != null) {
-        put(connection, "synchronous_commit", commit.equals(UNSET) ? null : commit);
+        AlterSystem.write(connection, "synchronous_commit", commit.equals(UNSET) ? null : commit);
       }
-      put(connection, "synchronous_standby_names", FencingStandbyNames.replaced(names));
+      AlterSystem.write(connection, "synchronous_standby_names", FencingStandbyNames.replaced(names));
     }
-    execute(connection, "alter system reset default_transaction_read_only");
-    execute(connection, RELOAD);
+    AlterSystem.writeAndReload(connection, "default_transaction_read_only", null);
     return true;
   }
 
@@ -274,8 +274,7 @@ final class ConfigurationFence {
             closed.formatted(
                 ServerSettingsSql.READ_ONLY, ServerSettingsSql.HAS_READ_WRITE_OVERRIDE))
         .equals("t")) {
-      execute(connection, "alter system set default_transaction_read_only = off");
-      execute(connection, RELOAD);
+      AlterSystem.writeAndReload(connection, "default_transaction_read_only", "off");
     }
     return true;
   }
@@ -291,17 +290,10 @@ final class ConfigurationFence {
             throw new SQLException(
                 "synchronous_standby_names was changed to " + now + " in the meantime");
           }
-          put(connection, "synchronous_standby_names", names);
+          AlterSystem.write(connection, "synchronous_standby_names", names);
           return putInForce(connection, "1", RELOAD);
         });
   }
 
-  private static void put(Connection connection, String name, @Nullable String value)
-      throws SQLException {
-    execute(
-        connection,
-        value == null
-            ? "alter system reset " + name
-            : "alter system set " + name + " = '" + NodeSql.escaped(connection, value) + "'");
-  }
+
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
@@ -356,7 +357,7 @@ Transactions.run(connection, _ -> {
   private boolean recoversWithSettingsInForce(Node standby)
       throws NodeOperationException, InterruptedException {
     String asked = sql.on(standby, connection -> text(connection, "select clock_timestamp()"));
-    sql.on(standby, connection -> text(connection, "select pg_reload_conf()"));
+    sql.on(standby, connection -> text(connection, AlterSystem.RELOAD));
     String inForce = "select pg_conf_load_time() > '" + asked + "'";
     long deadline = time.nanoTime() + RELOAD.toNanos();
     while (time.nanoTime() - deadline < 0) {

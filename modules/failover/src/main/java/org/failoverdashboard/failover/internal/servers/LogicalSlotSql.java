@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -117,8 +118,7 @@ public final class LogicalSlotSql {
             connection,
             "select from pg_file_settings where name = ? and setting = 'on' and sourcefile like '%/postgresql.auto.conf'",
             setting);
-    NodeSql.execute(connection, "alter system set " + setting + " = on");
-    NodeSql.execute(connection, ConfigurationFence.RELOAD);
+AlterSystem.writeAndReload(connection, setting, "on");
     return !written;
   }
 

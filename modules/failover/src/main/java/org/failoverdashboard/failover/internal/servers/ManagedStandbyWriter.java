@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -72,10 +73,7 @@ final class ManagedStandbyWriter {
       throw new SQLException(refused.reason(), refused);
     }
     requireUnchanged(session, standby, before, names);
-    NodeSql.execute(
-        session,
-        "alter system set synchronous_standby_names = '" + NodeSql.escaped(session, names) + "'");
-    NodeSql.execute(session, ConfigurationFence.RELOAD);
+AlterSystem.writeAndReload(session, "synchronous_standby_names", names);
     if (!await(session, SHOW, names)) {
       throw new SQLException(
           "the new synchronous_standby_names did not take effect; check pg_file_settings and the server's command line");

@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.failover.internal.servers.ConfigurationFence.RELOAD;
+import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVES;
@@ -313,8 +314,8 @@ final class PrimaryConninfoEditor {
       sql.on(
           standby,
           connection -> {
-            NodeSql.execute(connection, "alter system set primary_slot_name = ''");
-            return text(connection, RELOAD);
+            AlterSystem.writeAndReload(connection, "primary_slot_name", "");
+return true;
           });
     } catch (NodeOperationException failed) {
       throw isForbidden(failed)
@@ -390,7 +391,7 @@ final class PrimaryConninfoEditor {
                 ? NodeSql.roundTrip(
                     connection,
                     row -> row.getString(1),
-                    "alter system reset primary_conninfo",
+                    AlterSystem.statement("primary_conninfo", null),
                     RELOAD)
                 : setUpstream(connection, upstream));
   }
@@ -419,11 +420,9 @@ final class PrimaryConninfoEditor {
     return NodeSql.roundTrip(
         connection,
         row -> String.valueOf(row.getString(1)),
-        upstreamIs(connection, upstream),
+        AlterSystem.statement("primary_conninfo", upstream),
         "select current_setting('primary_slot_name') from pg_reload_conf()");
   }
 
-  static String upstreamIs(Connection connection, String upstream) throws SQLException {
-    return "alter system set primary_conninfo = '" + escaped(connection, upstream) + "'";
-  }
+
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
@@ -195,8 +196,8 @@ final class PrimaryQuiescer {
     // ALTER SYSTEM waits for the disk several times, and a reload has every process read all files.
     List<String> first =
         raising
-            ? List.of(ConfigurationFence.READ_ONLY, ConfigurationFence.RELOAD, END_SESSIONS)
-            : List.of(ConfigurationFence.RELOAD, END_SESSIONS);
+            ? List.of(ConfigurationFence.READ_ONLY, AlterSystem.RELOAD, END_SESSIONS)
+            : List.of(AlterSystem.RELOAD, END_SESSIONS);
     boolean quiet = false;
     boolean waits = !raising || !(names.isEmpty() || FencingStandbyNames.isFencingValue(names));
     Duration wait = CommitProbe.SHORTEST_WAIT;

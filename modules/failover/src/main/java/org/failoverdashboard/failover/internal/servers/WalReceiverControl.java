@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.failover.internal.servers.ConfigurationFence.RELOAD;
+import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
@@ -156,7 +157,7 @@ final class WalReceiverControl {
         sql.on(
             standby,
             connection ->
-                read(connection, PrimaryConninfoEditor.upstreamIs(connection, ""), RELOAD));
+                read(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD));
     long deadline = time.nanoTime() + timeout.toNanos();
     while (!detachStatus.settled()
         && !detachStatus.paused()

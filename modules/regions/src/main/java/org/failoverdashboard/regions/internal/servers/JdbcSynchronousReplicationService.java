@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.internal.servers;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.Resource;
@@ -120,7 +121,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
           node,
           server -> {
             String upstream = SystemSettings.inForce(server, UPSTREAM);
-            SystemSettings.alter(server, UPSTREAM, named(upstream, standby));
+            AlterSystem.writeAndReload(server, UPSTREAM, named(upstream, standby));
             return standby;
           });
     }
@@ -245,11 +246,11 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
           // Only the leader instance may change a managed list, because it must record the change
           // first.
           if (!ManagedStandbyNames.isManaged(now)) {
-            SystemSettings.alter(
+            AlterSystem.writeAndReload(
                 server, NAMES, ManagedStandbyNames.of(wanted.eligibleStandbys(node)));
           }
           if (SystemSettings.commitsEarly(server)) {
-            SystemSettings.alter(server, COMMIT, WAITING);
+            AlterSystem.writeAndReload(server, COMMIT, WAITING);
           }
           return now;
         });
@@ -361,7 +362,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
 
   private static String restore(
       Node node, Connection server, String setting, @Nullable String value) throws SQLException {
-    SystemSettings.alter(server, setting, value);
+    AlterSystem.writeAndReload(server, setting, value);
     return value == null
         ? "%s: reset %s.".formatted(node.name(), setting)
         : "%s: restored %s = '%s'.".formatted(node.name(), setting, value);

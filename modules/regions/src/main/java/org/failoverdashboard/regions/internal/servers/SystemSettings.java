@@ -11,7 +11,7 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/** Reads server-level settings and changes them with {@code ALTER SYSTEM}. */
+/** Reads server-level settings. */
 final class SystemSettings {
   private static final String COMMIT = "synchronous_commit";
 
@@ -73,23 +73,7 @@ final class SystemSettings {
     return level != null && WEAK.contains(level);
   }
 
-  /**
-   * Changes a setting and reloads. ALTER SYSTEM accepts no bind parameters and cannot run in a
-   * transaction block.
-   *
-   * @param value null resets the setting
-   */
-  static void alter(Connection server, String name, @Nullable String value) throws SQLException {
-    try (Statement statement = server.createStatement()) {
-      if (value == null) {
-        statement.execute("alter system reset " + name);
-      } else {
-        String literal = server.unwrap(PGConnection.class).escapeLiteral(value);
-        statement.execute("alter system set " + name + " = '" + literal + "'");
-      }
-      statement.execute("select pg_reload_conf()");
-    }
-  }
+
 
   private static @Nullable String first(Connection server, String question, String name)
       throws SQLException {

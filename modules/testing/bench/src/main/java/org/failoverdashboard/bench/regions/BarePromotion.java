@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.regions;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class BarePromotion {
         Connection candidate = clients.connectAsSuperuser(survivors.getFirst());
         Connection follower = clients.connectAsSuperuser(survivors.getLast())) {
       for (Connection node : List.of(primary, candidate)) {
-        set(node, "synchronous_standby_names", "ANY 1 (*)");
+        AlterSystem.writeAndReload(node, "synchronous_standby_names", "ANY 1 (*)");
       }
       clients.start();
       deployment.await(
@@ -36,14 +37,14 @@ final class BarePromotion {
       deployment.await("a half-full WAL segment", clients::fillHalfOfSegment);
       String upstream = Sql.one(follower, "show primary_conninfo", row -> row.getString(1));
       // The follower stops first, so that it cannot be ahead of the candidate.
-      set(follower, "primary_conninfo", "");
+      AlterSystem.writeAndReload(follower, "primary_conninfo", "");
       context.pause(Duration.ofMillis(500));
       deployment.run("isolate", region);
 
       long start = context.time().nanoTime();
-      set(candidate, "primary_conninfo", "");
+      AlterSystem.writeAndReload(candidate, "primary_conninfo", "");
       Sql.execute(candidate, "select pg_promote(false)");
-      set(
+      AlterSystem.writeAndReload(
           follower,
           "primary_conninfo",
           upstream.replace(
@@ -61,7 +62,5 @@ final class BarePromotion {
     }
   }
 
-  private static void set(Connection node, String name, String value) throws SQLException {
-    Sql.execute(node, "alter system set " + name + " = '" + value + "'", "select pg_reload_conf()");
-  }
+
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.servers;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,9 +34,8 @@ final class RealServers implements NodeServers {
       try (Connection connection = server.connect("postgres")) {
         Sql.execute(
             connection,
-            "SET default_transaction_read_only = off",
-            "ALTER SYSTEM SET default_transaction_read_only = " + on,
-            "SELECT pg_reload_conf()");
+            "SET default_transaction_read_only = off");
+AlterSystem.writeAndReload(connection, "default_transaction_read_only", String.valueOf(on));
       } catch (SQLException e) {
         throw new LauncherException("Cannot change a server: " + e.getMessage(), e);
       }
