@@ -1,5 +1,8 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.junit.jupiter.api.Timeout;
+import java.net.InetSocketAddress;
+import com.sun.net.httpserver.HttpServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -206,6 +209,23 @@ class PatroniRestClientTest implements Inventory {
       }
     }
   }
+
+@Test
+@Timeout(20)
+void timesOutWhenTheResponseBodyStalls() throws IOException, InterruptedException {
+HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+server.createContext("/", exchange -> {
+exchange.sendResponseHeaders(200, 100);
+exchange.getResponseBody().write('{');
+exchange.getResponseBody().flush();
+});
+server.start();
+try {
+api = new PatroniApi(false, server.getAddress().getPort(), null, null);
+
+assertThat(rest.status(clusterOf(node("n1", 1))).silence()).contains("no response within 5 s");
+} finally { server.stop(0); }
+}
 
   /** The checks of readiness go on, and so does what they protect. */
   @Test
