@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -21,7 +22,7 @@ public final class DashboardClient {
   /** A document may declare a thousand nodes. */
   private static final Duration DOCUMENT_LIMIT = Duration.ofMinutes(3);
 
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final BoundedHttpClient http = BoundedHttpClient.create();
   private final URI base;
   private final String authorization;
 
@@ -105,7 +106,7 @@ public final class DashboardClient {
   private Answer exchange(HttpRequest.Builder request) {
     try {
       HttpResponse<String> response =
-          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+          http.send(request.build());
       String version = response.headers().firstValue("ETag").orElse("");
       return new Answer(response.statusCode(), version, json(response.body()));
     } catch (IOException e) {

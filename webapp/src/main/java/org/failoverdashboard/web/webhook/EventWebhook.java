@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.webhook;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   private static final Set<Integer> REFUSED = Set.of(400, 413, 422);
 
   private final OutboundHttp outbound;
-  private final HttpClient http;
+  private final BoundedHttpClient http;
   private final URI address;
   private final @Nullable String authorization;
   private final ObjectMapper json;
@@ -46,7 +47,7 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
       OutboundHttp outbound,
       ObjectMapper json) {
     this.outbound = outbound;
-    this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
+    this.http = outbound.client(tls);
     this.address = address;
     this.authorization = authorization;
     this.json = json;
@@ -55,7 +56,7 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   @Override
   public boolean accept(RecordedEvent event) {
     try {
-      int status = http.send(request(event), BodyHandlers.discarding()).statusCode();
+      int status = http.sendDiscardingBody(request(event)).statusCode();
       if (REFUSED.contains(status)) {
         LOG.log(
             Level.ERROR,

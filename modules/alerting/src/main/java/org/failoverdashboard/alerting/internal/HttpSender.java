@@ -1,5 +1,7 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
+import java.net.http.HttpTimeoutException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -36,7 +38,7 @@ final class HttpSender {
   private static final int SERVER_ERROR = 500;
 
   private final OutboundHttp outbound;
-  private final HttpClient http;
+  private final BoundedHttpClient http;
   private final ObjectMapper json;
 
   /**
@@ -44,29 +46,22 @@ final class HttpSender {
    */
   HttpSender(ObjectMapper json, SSLContext tls, OutboundHttp outbound) {
     this.outbound = outbound;
-    this.http = outbound.client().connectTimeout(TIMEOUT).sslContext(tls).build();
+    this.http = outbound.client(tls);
     this.json = json;
   }
 
   DeliveryResult send(ChannelTarget target, Object body) throws InterruptedException {
-    CompletableFuture<HttpResponse<Void>> sent = null;
-    try {
-      sent = http.sendAsync(request(target, body), BodyHandlers.discarding());
-      // The request's own timeout covers only the response headers.
-      return read(sent.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-    } catch (TimeoutException slow) {
+try {
+      return read(http.sendDiscardingBody(request(target, body)));
+    } catch (HttpTimeoutException slow) {
       return later("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
-    } catch (ExecutionException failure) {
-      String peer = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
-      return later(why(Objects.requireNonNullElse(failure.getCause(), failure), peer));
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
       return new DeliveryResult.Refused(
           "The address or secret contains a character that is not valid in an HTTP request");
-    } finally {
-      if (sent != null) {
-        sent.cancel(true);
-      }
+    } catch (IOException failure) {
+      String peer = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
+      return later(why(failure, peer));
     }
   }
 
@@ -119,14 +114,13 @@ final class HttpSender {
     return new DeliveryResult.RetryLater(why, Duration.ZERO);
   }
 
-  private static String why(Throwable failure, String peer) {
+  private static String why(IOException failure, String peer) {
     return switch (failure) {
       case SSLException untrusted -> DeliveryResult.untrusted(untrusted);
       case ConnectException unknown when unknown.getCause() instanceof UnresolvedAddressException ->
           "The " + peer + "'s host name could not be resolved";
       case ConnectException _ -> "Could not connect to the " + peer;
-      case IOException _ -> "The connection failed: " + failure.getMessage();
-      default -> "The notification could not be sent: " + failure.getMessage();
+      default -> "The connection failed: " + failure.getMessage();
     };
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.common.network;
 
+import javax.net.ssl.SSLContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -54,13 +55,9 @@ public final class OutboundHttp {
             .toList());
   }
 
-  public HttpClient.Builder client() {
-    HttpClient.Builder client = HttpClient.newBuilder();
-    return proxy == null
-        ? client
-        : client.proxy(
-            new Selector(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())));
-  }
+public BoundedHttpClient client(SSLContext tls) {
+return BoundedHttpClient.create(tls, proxy == null ? null : new Selector(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())));
+}
 
   /** Starts a request that must be sent by a {@link #client}. */
   public HttpRequest.Builder request(URI receiver) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab.control;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -79,8 +80,8 @@ public final class LabClient {
             .header("Authorization", "Bearer " + file.token())
             .method(method, HttpRequest.BodyPublishers.noBody())
             .build();
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    try (BoundedHttpClient http = BoundedHttpClient.create()) {
+      HttpResponse<String> response = http.send(request);
       if (response.statusCode() != 200) {
         throw new LabException(field(response.body(), "error"));
       }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.kubernetes;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class BearerRestClient {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  private final HttpClient http;
+  private final BoundedHttpClient http;
   private final URI base;
   private final Path token;
 
@@ -32,10 +33,7 @@ final class BearerRestClient {
    */
   BearerRestClient(URI base, Path token, Optional<Path> authorities) {
     this.http =
-        HttpClient.newBuilder()
-            .connectTimeout(LIMIT)
-            .sslContext(TrustedCertificates.sslContext(authorities, "The certificate of " + base))
-            .build();
+        BoundedHttpClient.create(TrustedCertificates.sslContext(authorities, "The certificate of " + base), null);
     this.base = base;
     this.token = token;
   }
@@ -78,7 +76,7 @@ final class BearerRestClient {
             .method(method, BodyPublishers.ofString(body))
             .build();
     try {
-      return http.send(request, BodyHandlers.ofString());
+      return http.send(request);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

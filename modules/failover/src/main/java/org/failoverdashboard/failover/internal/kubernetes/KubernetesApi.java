@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.kubernetes;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
+import java.net.http.HttpTimeoutException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -39,7 +41,7 @@ final class KubernetesApi {
   private final Duration timeout;
 
   /** By the content of {@code ca.crt}. */
-  private final Map<String, HttpClient> clients = new ConcurrentHashMap<>();
+  private final Map<String, BoundedHttpClient> clients = new ConcurrentHashMap<>();
 
   /** A failed request, with a message for the user. */
   static final class RequestException extends Exception {
@@ -80,35 +82,27 @@ final class KubernetesApi {
         directory
             .orElseThrow(() -> new RequestException(SETTING + " is not set"))
             .resolve(connection);
-    HttpRequest.Builder request = request(files, path);
+HttpRequest.Builder request = request(files, path).timeout(timeout);
     if (patch != null) {
       request
           .header("Content-Type", "application/merge-patch+json")
           .method("PATCH", BodyPublishers.ofString(JSON.valueToTree(patch).toString()));
     }
-    // A request timeout would not cover a response body that stalls.
-    Future<HttpResponse<String>> response =
-        client(files.resolve("ca.crt"))
-            .sendAsync(
-                request.build(),
-                BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
-    try {
-      return body(response.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
-    } catch (TimeoutException slow) {
+try {
+return body(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_BYTES));
+} catch (HttpTimeoutException slow) {
       throw new RequestException(
           RequestException.Kind.UNKNOWN,
           "the Kubernetes API did not respond within " + timeout.toSeconds() + " s",
           slow);
-    } catch (ExecutionException failed) {
+    } catch (IOException | IllegalArgumentException failed) {
       throw new RequestException(
-          failed.getCause() instanceof ConnectException
+          failed instanceof ConnectException
               ? RequestException.Kind.REJECTED
               : RequestException.Kind.UNKNOWN,
           "the connection to the Kubernetes API failed (%s); check server and ca.crt in %s"
-              .formatted(failed.getCause(), files),
+              .formatted(failed, files),
           failed);
-    } finally {
-      response.cancel(true);
     }
   }
 
@@ -145,17 +139,12 @@ final class KubernetesApi {
     }
   }
 
-  private HttpClient client(Path authority) throws RequestException {
+  private BoundedHttpClient client(Path authority) throws RequestException {
     Optional<Path> file = Optional.of(authority).filter(Files::exists);
     return clients.computeIfAbsent(
         file.isPresent() ? read(authority) : "",
         _ ->
-            HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(timeout)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .sslContext(TrustedCertificates.sslContext(file, "A CA certificate in " + SETTING))
-                .build());
+            BoundedHttpClient.direct(TrustedCertificates.sslContext(file, "A CA certificate in " + SETTING), timeout));
   }
 
   private static JsonNode body(HttpResponse<String> response) throws RequestException {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
@@ -24,7 +25,7 @@ final class PatroniHttpClients {
 
   private final Inventory inventory;
   private final PatroniClientCertificate certificate;
-  private @Nullable HttpClient client;
+  private @Nullable BoundedHttpClient client;
   private List<Certificate> chain = List.of();
 
   PatroniHttpClients(Inventory inventory, PatroniClientCertificate certificate) {
@@ -33,18 +34,12 @@ final class PatroniHttpClients {
   }
 
   /** A replaced client is left to the garbage collector, because a request may still use it. */
-  synchronized HttpClient get(boolean tls) throws IOException {
+  synchronized BoundedHttpClient get(boolean tls) throws IOException {
     Optional<PrivateKeyEntry> key = tls ? certificate.current() : Optional.empty();
     List<Certificate> current = key.map(it -> List.of(it.getCertificateChain())).orElse(List.of());
     if (client == null || (tls && !current.equals(chain))) {
       client =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(CONNECT_TIMEOUT)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .proxy(HttpClient.Builder.NO_PROXY)
-              .sslContext(context(key))
-              .build();
+          BoundedHttpClient.direct(context(key), CONNECT_TIMEOUT);
       chain = current;
     }
     return client;

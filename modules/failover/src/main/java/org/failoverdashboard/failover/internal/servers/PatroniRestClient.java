@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -308,7 +309,7 @@ public final class PatroniRestClient implements ManagerClient {
     if (refused.isPresent()) {
       return new NoResponse(false, refused.get());
     }
-    HttpClient client;
+    BoundedHttpClient client;
     try {
       client = clients.get(api.tls());
     } catch (IOException unusable) {
@@ -333,7 +334,7 @@ public final class PatroniRestClient implements ManagerClient {
       HttpResponse<String> answer =
           client.send(
               request.build(),
-              BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), LONGEST_ANSWER));
+              LONGEST_ANSWER);
       return new Answered(node, answer.statusCode(), answer.body());
     } catch (IllegalArgumentException unfit) {
       return new NoResponse(

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.simulation;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class LabControlClient {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Path file;
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(LIMIT).build();
+  private final BoundedHttpClient http = BoundedHttpClient.create();
 
   /**
    * @param file written by the lab and readable only by its owner
@@ -62,7 +63,7 @@ final class LabControlClient {
               .header("Authorization", "Bearer " + control.getProperty("token"))
               .method(method, BodyPublishers.noBody())
               .build();
-      HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+      HttpResponse<String> answer = http.send(request);
       if (answer.statusCode() != 200) {
         throw new LabRefusedException("The lab refused: " + answer.body());
       }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.bench.browsers;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
+import java.time.Duration;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -26,15 +28,15 @@ public record BrowserSession(URI program, String cookie) {
 
   public static BrowserSession signIn(URI program, String password) {
     URI page = program.resolve("/login.xhtml");
-    try (HttpClient http = HttpClient.newHttpClient()) {
+    try (BoundedHttpClient http = BoundedHttpClient.create()) {
       HttpResponse<String> shown =
-          http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString());
+          http.send(HttpRequest.newBuilder(page).timeout(Duration.ofMinutes(1)).build());
       HttpRequest request =
-          HttpRequest.newBuilder(page)
+          HttpRequest.newBuilder(page).timeout(Duration.ofMinutes(1))
               .header("Content-Type", "application/x-www-form-urlencoded")
               .POST(HttpRequest.BodyPublishers.ofString(encoded(form(shown.body(), password))))
               .build();
-      HttpResponse<Void> answer = http.send(request, HttpResponse.BodyHandlers.discarding());
+      HttpResponse<Void> answer = http.sendDiscardingBody(request);
       return answer.headers().allValues("Set-Cookie").stream()
           .filter(cookie -> cookie.startsWith("failover_token="))
           .findFirst()

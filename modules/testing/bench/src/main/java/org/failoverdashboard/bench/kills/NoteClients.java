@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.kills;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class NoteClients implements AutoCloseable {
   private final URI address;
   private final String authorization;
   private final Time time;
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final BoundedHttpClient http = BoundedHttpClient.create();
   private final Set<UUID> answered = ConcurrentHashMap.newKeySet();
   private final AtomicLong unanswered = new AtomicLong();
   private final List<Thread> people = new ArrayList<>();
@@ -101,7 +102,7 @@ final class NoteClients implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofString("{\"text\": \"Durability benchmark\"}"))
             .build();
     try {
-      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> answer = http.send(request);
       if (answer.statusCode() != CREATED) {
         return false;
       }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.bench.live;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
+import java.time.Duration;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,11 +46,10 @@ final class MetricsScraper {
 
   /** All of it, as text. */
   String read() {
-    try (HttpClient http = HttpClient.newBuilder().sslContext(trustingAnybody()).build()) {
+    try (BoundedHttpClient http = BoundedHttpClient.create(trustingAnybody(), null)) {
       HttpResponse<String> answer =
           http.send(
-              HttpRequest.newBuilder(address).header("Authorization", authorization).build(),
-              HttpResponse.BodyHandlers.ofString());
+              HttpRequest.newBuilder(address).timeout(Duration.ofMinutes(1)).header("Authorization", authorization).build());
       if (answer.statusCode() != 200) {
         throw new LauncherException(address + " returned " + answer.statusCode());
       }

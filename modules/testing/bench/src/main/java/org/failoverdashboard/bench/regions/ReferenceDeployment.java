@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.regions;
 
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,8 +40,8 @@ final class ReferenceDeployment {
 
   private final CommandContext context;
   private final Path logs;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final BoundedHttpClient http =
+      BoundedHttpClient.create();
   private final List<DashboardClient> instances = clients(9080);
   private final List<DashboardClient> patroni = clients(8008);
 
@@ -277,12 +278,10 @@ final class ReferenceDeployment {
 
   private boolean isOk(int region, String path) {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + host(region) + ":9080" + path))
+        HttpRequest.newBuilder(URI.create("http://" + host(region) + ":9080" + path)).version(HttpClient.Version.HTTP_1_1)
             .timeout(Duration.ofSeconds(5))
             .build();
-    return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-        .thenApply(response -> response.statusCode() == 200)
-        .exceptionally(_ -> false)
-        .join();
+    try { return http.sendDiscardingBody(request).statusCode() == 200;
+} catch (IOException _) { return false; } catch (InterruptedException _) { Thread.currentThread().interrupt(); return false; }
   }
 }
