@@ -1,6 +1,5 @@
 package org.failoverdashboard.embedded;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -12,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;

@@ -1,6 +1,5 @@
 package org.failoverdashboard.lab;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
@@ -88,7 +88,8 @@ public final class BaselineFailover {
       execute(ahead.control, "select pg_promote(false)");
       until(ahead.control, "not pg_is_in_recovery()");
       double promoted = since(start);
-      AlterSystem.writeAndReload(behind.control, "primary_conninfo", cluster.conninfo(behind.node, ahead.node));
+      AlterSystem.writeAndReload(
+          behind.control, "primary_conninfo", cluster.conninfo(behind.node, ahead.node));
       ahead.writer.commit(time.now().toEpochMilli(), time.now());
       return new Moments(detected, promoted, since(start));
     }
@@ -153,8 +154,6 @@ public final class BaselineFailover {
       // Expected after the kill.
     }
   }
-
-
 
   private static void execute(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {

@@ -1,17 +1,16 @@
 package org.failoverdashboard.lab;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.embedded.DashboardServer;
 
 /** A REST client that calls Failover Dashboard as the administrator. */
@@ -105,8 +104,7 @@ public final class DashboardClient {
 
   private Answer exchange(HttpRequest.Builder request) {
     try {
-      HttpResponse<String> response =
-          http.send(request.build());
+      HttpResponse<String> response = http.send(request.build());
       String version = response.headers().firstValue("ETag").orElse("");
       return new Answer(response.statusCode(), version, json(response.body()));
     } catch (IOException e) {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.problem;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import jakarta.ws.rs.WebApplicationException;
 import java.sql.SQLException;
@@ -9,10 +8,10 @@ import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
@@ -172,6 +171,7 @@ public final class ProblemFactory {
   private static boolean isDatabaseUnavailable(SQLException failure) {
     return failure instanceof SQLTransientException
         || failure instanceof SQLRecoverableException
-|| SqlErrors.isOutage(failure) || QUERY_CANCELED.equals(failure.getSQLState());
+        || SqlErrors.isOutage(failure)
+        || QUERY_CANCELED.equals(failure.getSQLState());
   }
 }

@@ -1,19 +1,17 @@
 package org.failoverdashboard.web.webhook;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.history.api.events.RecordedEvent;

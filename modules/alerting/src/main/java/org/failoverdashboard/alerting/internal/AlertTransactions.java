@@ -1,14 +1,12 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
-import java.sql.Connection;
-import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 
 /** Runs transactions on the control database, and refuses them until its schema is migrated. */
 @SingletonBean

@@ -1,29 +1,22 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
-import java.net.http.HttpTimeoutException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.OutboundHttp;
 
 /** Sends notifications by HTTP POST. Redirects are not followed. */
@@ -51,7 +44,7 @@ final class HttpSender {
   }
 
   DeliveryResult send(ChannelTarget target, Object body) throws InterruptedException {
-try {
+    try {
       return read(http.sendDiscardingBody(request(target, body)));
     } catch (HttpTimeoutException slow) {
       return later("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");

@@ -61,13 +61,17 @@ class TransactionsIT {
   void rollsBackAfterAnyThrowable() throws SQLException {
     try (Connection connection = database.getConnection()) {
       for (Throwable failure : List.of(new IOException("disk full"), new StackOverflowError())) {
-        assertThatThrownBy(() -> Transactions.run(connection, _ -> {
-          Sql.execute(connection, INSERT);
-          if (failure instanceof Error error) {
-            throw error;
-          }
-          throw (IOException) failure;
-        })).isSameAs(failure);
+        assertThatThrownBy(() ->
+                Transactions.run(
+                    connection,
+                    _ -> {
+                      Sql.execute(connection, INSERT);
+                      if (failure instanceof Error error) {
+                        throw error;
+                      }
+                      throw (IOException) failure;
+                    }))
+            .isSameAs(failure);
 
         assertThat(items()).isEmpty();
         assertThat(connection.getAutoCommit()).isTrue();
@@ -77,17 +81,25 @@ class TransactionsIT {
 
   @Test
   void failedRollbackDoesNotHideTheOriginalError() {
-    assertThatThrownBy(() -> Transactions.run(database, connection -> Sql.execute(connection, "select pg_terminate_backend(pg_backend_pid())")))
-        .isInstanceOfSatisfying(SQLException.class, failure -> assertThat(failure.getSQLState()).isEqualTo("57P01"));
+    assertThatThrownBy(() ->
+            Transactions.run(
+                database,
+                connection ->
+                    Sql.execute(connection, "select pg_terminate_backend(pg_backend_pid())")))
+        .isInstanceOfSatisfying(
+            SQLException.class, failure -> assertThat(failure.getSQLState()).isEqualTo("57P01"));
   }
 
   @Test
   void snapshotDoesNotSeeLaterCommits() throws SQLException {
-    List<Integer> visible = Transactions.snapshot(database, connection -> {
-      Sql.execute(connection, SELECT);
-      Sql.execute(database, INSERT);
-      return Sql.list(connection, SELECT, row -> row.getInt(1));
-    });
+    List<Integer> visible =
+        Transactions.snapshot(
+            database,
+            connection -> {
+              Sql.execute(connection, SELECT);
+              Sql.execute(database, INSERT);
+              return Sql.list(connection, SELECT, row -> row.getInt(1));
+            });
 
     assertThat(visible).isEmpty();
   }
@@ -96,7 +108,8 @@ class TransactionsIT {
   void alertingDoesNotReportAConstraintViolationAsAnOutage() {
     AlertTransactions transactions = new AlertTransactions(database, new ReadyDatabase());
 
-    assertThatThrownBy(() -> transactions.run(connection -> Sql.update(connection, INSERT + ", (1)")))
+    assertThatThrownBy(
+            () -> transactions.run(connection -> Sql.update(connection, INSERT + ", (1)")))
         .isInstanceOf(ControlDatabaseException.class)
         .hasMessageStartingWith("The control database rejected the request: ERROR: duplicate key");
   }

@@ -57,16 +57,22 @@ public final class BoundedHttpClient implements AutoCloseable {
     return send(request, DEFAULT_MAX_BYTES);
   }
 
-  public HttpResponse<String> send(HttpRequest request, int maxBytes) throws IOException, InterruptedException {
+  public HttpResponse<String> send(HttpRequest request, int maxBytes)
+      throws IOException, InterruptedException {
     return exchange(request, BodyHandlers.limiting(BodyHandlers.ofString(), maxBytes));
   }
 
-  public HttpResponse<Void> sendDiscardingBody(HttpRequest request) throws IOException, InterruptedException {
+  public HttpResponse<Void> sendDiscardingBody(HttpRequest request)
+      throws IOException, InterruptedException {
     return exchange(request, BodyHandlers.discarding());
   }
 
-  private <T> HttpResponse<T> exchange(HttpRequest request, BodyHandler<T> body) throws IOException, InterruptedException {
-    Duration timeout = request.timeout().orElseThrow(() -> new IllegalStateException("The request has no timeout"));
+  private <T> HttpResponse<T> exchange(HttpRequest request, BodyHandler<T> body)
+      throws IOException, InterruptedException {
+    Duration timeout =
+        request
+            .timeout()
+            .orElseThrow(() -> new IllegalStateException("The request has no timeout"));
     Future<HttpResponse<T>> response = client.sendAsync(request, body);
     try {
       return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

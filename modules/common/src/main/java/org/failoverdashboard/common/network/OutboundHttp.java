@@ -1,6 +1,5 @@
 package org.failoverdashboard.common.network;
 
-import javax.net.ssl.SSLContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +55,13 @@ public final class OutboundHttp {
             .toList());
   }
 
-public BoundedHttpClient client(SSLContext tls) {
-return BoundedHttpClient.create(tls, proxy == null ? null : new Selector(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())));
-}
+  public BoundedHttpClient client(SSLContext tls) {
+    return BoundedHttpClient.create(
+        tls,
+        proxy == null
+            ? null
+            : new Selector(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())));
+  }
 
   /** Starts a request that must be sent by a {@link #client}. */
   public HttpRequest.Builder request(URI receiver) {

@@ -21,12 +21,14 @@ public final class AlterSystem {
   }
 
   /** Writes a setting, which takes effect at the next reload. */
-  public static void write(Connection server, String name, @Nullable String value) throws SQLException {
+  public static void write(Connection server, String name, @Nullable String value)
+      throws SQLException {
     Sql.execute(server, statement(name, value));
   }
 
   /** Writes a setting and requests a reload, without waiting for it. */
-  public static void writeAndReload(Connection server, String name, @Nullable String value) throws SQLException {
+  public static void writeAndReload(Connection server, String name, @Nullable String value)
+      throws SQLException {
     Sql.execute(server, statement(name, value), RELOAD);
   }
 }

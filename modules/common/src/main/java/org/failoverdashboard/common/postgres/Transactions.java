@@ -30,10 +30,12 @@ public final class Transactions {
 
   public static <X extends Exception> void run(Connection connection, Action<X> action)
       throws SQLException, X {
-    Transactions.<Boolean, X>call(connection, _ -> {
-      action.accept(connection);
-      return true;
-    });
+    Transactions.<Boolean, X>call(
+        connection,
+        _ -> {
+          action.accept(connection);
+          return true;
+        });
   }
 
   public static <T extends @Nullable Object, X extends Exception> T call(
@@ -68,10 +70,12 @@ public final class Transactions {
   /** Runs read-only work whose queries all see the same snapshot. */
   public static <T extends @Nullable Object, X extends Exception> T snapshot(
       DataSource source, Work<T, X> work) throws SQLException, X {
-    return Transactions.<T, X>call(source, connection -> {
-      // A session setting would not work through a connection pooler.
-      Sql.execute(connection, "set transaction isolation level repeatable read, read only");
-      return work.apply(connection);
-    });
+    return Transactions.<T, X>call(
+        source,
+        connection -> {
+          // A session setting would not work through a connection pooler.
+          Sql.execute(connection, "set transaction isolation level repeatable read, read only");
+          return work.apply(connection);
+        });
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.readiness;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.policy.Policy;

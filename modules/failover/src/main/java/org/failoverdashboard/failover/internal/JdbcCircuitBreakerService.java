@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -12,12 +10,13 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.CircuitBreakerState;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 

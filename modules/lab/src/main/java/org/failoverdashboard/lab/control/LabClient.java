@@ -1,12 +1,10 @@
 package org.failoverdashboard.lab.control;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabStatus;
 

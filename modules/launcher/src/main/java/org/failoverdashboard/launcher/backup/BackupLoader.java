@@ -1,6 +1,5 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.launcher.LauncherException;
@@ -52,10 +52,12 @@ final class BackupLoader {
     requireEmpty();
     requireKnownVersion();
     Flyway.configure().dataSource(target).target(manifest.schemaVersion()).load().migrate();
-    Transactions.run(target, connection -> {
-      fill(connection);
-      amendment.amend(connection);
-});
+    Transactions.run(
+        target,
+        connection -> {
+          fill(connection);
+          amendment.amend(connection);
+        });
     verifyChain();
   }
 

@@ -1,16 +1,15 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 
@@ -27,39 +26,39 @@ final class BackupWriter {
    */
   BackupManifest write(Path file, Instant now) throws SQLException, IOException {
     try (ArchiveWriter archive = new ArchiveWriter(file)) {
-return Transactions.snapshot(control, connection -> write(connection, archive, now));
-}}
-
-private BackupManifest write(Connection connection, ArchiveWriter archive, Instant now) throws SQLException, IOException {
-// Fixes the output formats. Local settings also work through a connection pooler.
-Sql.execute(connection, "set local timezone = 'UTC'; set local datestyle = 'ISO, YMD'", "set local intervalstyle = 'postgres'; set local extra_float_digits = 1");
-      SchemaCatalog catalog = new SchemaCatalog(connection);
-      List<BackupManifest.Table> tables = new ArrayList<>();
-      for (String table : catalog.tables()) {
-        tables.add(
-            archive.add(connection, table, catalog.columns(table), catalog.partitions(table)));
-      }
-      // Events appended after the snapshot have higher positions.
-      HashChainReport chain =
-          StandaloneHistory.verify(
-              control,
-              Sql.one(
-                  connection,
-                  "select coalesce(max(position), 0) from event",
-                  row -> row.getLong(1)));
-      BackupManifest manifest =
-          new BackupManifest(
-              BackupManifest.FORMAT,
-              now.toString(),
-              catalog.schemaVersion(),
-              Sql.one(connection, "show server_version", row -> row.getString(1)),
-              chain.events(),
-              chain.ends().toString(),
-              chain.intact(),
-              tables);
-      archive.finish(manifest);
-return manifest;
+      return Transactions.snapshot(control, connection -> write(connection, archive, now));
+    }
   }
 
-
+  private BackupManifest write(Connection connection, ArchiveWriter archive, Instant now)
+      throws SQLException, IOException {
+    // Fixes the output formats. Local settings also work through a connection pooler.
+    Sql.execute(
+        connection,
+        "set local timezone = 'UTC'; set local datestyle = 'ISO, YMD'",
+        "set local intervalstyle = 'postgres'; set local extra_float_digits = 1");
+    SchemaCatalog catalog = new SchemaCatalog(connection);
+    List<BackupManifest.Table> tables = new ArrayList<>();
+    for (String table : catalog.tables()) {
+      tables.add(archive.add(connection, table, catalog.columns(table), catalog.partitions(table)));
+    }
+    // Events appended after the snapshot have higher positions.
+    HashChainReport chain =
+        StandaloneHistory.verify(
+            control,
+            Sql.one(
+                connection, "select coalesce(max(position), 0) from event", row -> row.getLong(1)));
+    BackupManifest manifest =
+        new BackupManifest(
+            BackupManifest.FORMAT,
+            now.toString(),
+            catalog.schemaVersion(),
+            Sql.one(connection, "show server_version", row -> row.getString(1)),
+            chain.events(),
+            chain.ends().toString(),
+            chain.intact(),
+            tables);
+    archive.finish(manifest);
+    return manifest;
+  }
 }

@@ -1,19 +1,17 @@
 package org.failoverdashboard.launcher.kubernetes;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.TrustedCertificates;
 
 /**
@@ -33,7 +31,8 @@ final class BearerRestClient {
    */
   BearerRestClient(URI base, Path token, Optional<Path> authorities) {
     this.http =
-        BoundedHttpClient.create(TrustedCertificates.sslContext(authorities, "The certificate of " + base), null);
+        BoundedHttpClient.create(
+            TrustedCertificates.sslContext(authorities, "The certificate of " + base), null);
     this.base = base;
     this.token = token;
   }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,6 +28,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
@@ -255,9 +255,11 @@ class BackupCommandIT {
         }
         connection.rollback();
         another.rollback();
-}
-String isolation = Transactions.snapshot(pooled, connection -> text(connection, "show transaction_isolation"));
-assertThat(isolation).isEqualTo("repeatable read");
+      }
+      String isolation =
+          Transactions.snapshot(
+              pooled, connection -> text(connection, "show transaction_isolation"));
+      assertThat(isolation).isEqualTo("repeatable read");
 
       BackupManifest taken =
           new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);

@@ -15,22 +15,27 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class BearerRestClientTest {
-@Test
-@Timeout(20)
-void timesOutWhenTheResponseBodyStalls(@TempDir Path directory) throws IOException {
-Path token = Files.writeString(directory.resolve("token"), "secret");
-HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-server.createContext("/", exchange -> {
-exchange.sendResponseHeaders(200, 100);
-exchange.getResponseBody().write('{');
-exchange.getResponseBody().flush();
-});
-server.start();
-try {
-URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-BearerRestClient client = new BearerRestClient(base, token, Optional.empty());
+  @Test
+  @Timeout(20)
+  void timesOutWhenTheResponseBodyStalls(@TempDir Path directory) throws IOException {
+    Path token = Files.writeString(directory.resolve("token"), "secret");
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 100);
+          exchange.getResponseBody().write('{');
+          exchange.getResponseBody().flush();
+        });
+    server.start();
+    try {
+      URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+      BearerRestClient client = new BearerRestClient(base, token, Optional.empty());
 
-assertThatThrownBy(() -> client.get("/api/v1/status")).isInstanceOf(HttpTimeoutException.class);
-} finally { server.stop(0); }
-}
+      assertThatThrownBy(() -> client.get("/api/v1/status"))
+          .isInstanceOf(HttpTimeoutException.class);
+    } finally {
+      server.stop(0);
+    }
+  }
 }

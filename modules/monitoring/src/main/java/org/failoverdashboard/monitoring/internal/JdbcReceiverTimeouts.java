@@ -1,6 +1,5 @@
 package org.failoverdashboard.monitoring.internal;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.ResultSet;
@@ -9,6 +8,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -72,9 +72,7 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
   public void timeout(Node standby, @Nullable String setting)
       throws NodeException, InterruptedException {
     LOG.log(Level.INFO, "wal_receiver_timeout of {0}: {1}", standby.name(), setting);
-    execute(
-        standby,
-        AlterSystem.statement("wal_receiver_timeout", setting));
+    execute(standby, AlterSystem.statement("wal_receiver_timeout", setting));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package org.failoverdashboard.faults;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -22,7 +21,7 @@ import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;

@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.archive;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,6 +14,8 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.archive.ArchiveGap;
@@ -25,7 +25,6 @@ import org.failoverdashboard.core.archive.BackfillMethod;
 import org.failoverdashboard.core.archive.WalFileNames;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.ArchiveGapService;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;

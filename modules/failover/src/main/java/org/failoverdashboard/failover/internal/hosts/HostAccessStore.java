@@ -2,8 +2,6 @@ package org.failoverdashboard.failover.internal.hosts;
 
 import static org.failoverdashboard.common.postgres.SqlErrors.unchecked;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +20,8 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.Time;
@@ -29,7 +29,6 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.HostAccess;
 import org.failoverdashboard.failover.api.HostAccessService;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;

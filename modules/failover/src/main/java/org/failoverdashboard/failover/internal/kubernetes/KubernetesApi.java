@@ -1,28 +1,22 @@
 package org.failoverdashboard.failover.internal.kubernetes;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
-import java.net.http.HttpTimeoutException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.jspecify.annotations.Nullable;
 
@@ -82,15 +76,15 @@ final class KubernetesApi {
         directory
             .orElseThrow(() -> new RequestException(SETTING + " is not set"))
             .resolve(connection);
-HttpRequest.Builder request = request(files, path).timeout(timeout);
+    HttpRequest.Builder request = request(files, path).timeout(timeout);
     if (patch != null) {
       request
           .header("Content-Type", "application/merge-patch+json")
           .method("PATCH", BodyPublishers.ofString(JSON.valueToTree(patch).toString()));
     }
-try {
-return body(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_BYTES));
-} catch (HttpTimeoutException slow) {
+    try {
+      return body(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_BYTES));
+    } catch (HttpTimeoutException slow) {
       throw new RequestException(
           RequestException.Kind.UNKNOWN,
           "the Kubernetes API did not respond within " + timeout.toSeconds() + " s",
@@ -144,7 +138,8 @@ return body(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_B
     return clients.computeIfAbsent(
         file.isPresent() ? read(authority) : "",
         _ ->
-            BoundedHttpClient.direct(TrustedCertificates.sslContext(file, "A CA certificate in " + SETTING), timeout));
+            BoundedHttpClient.direct(
+                TrustedCertificates.sslContext(file, "A CA certificate in " + SETTING), timeout));
   }
 
   private static JsonNode body(HttpResponse<String> response) throws RequestException {

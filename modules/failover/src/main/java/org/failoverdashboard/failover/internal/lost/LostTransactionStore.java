@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.lost;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -13,6 +11,8 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -20,7 +20,6 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.LostRows;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionService;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.jspecify.annotations.Nullable;
 
 /** Stores lost-transactions reports in the control database, with their rows encrypted. */

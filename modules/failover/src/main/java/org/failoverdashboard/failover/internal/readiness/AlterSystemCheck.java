@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
@@ -13,7 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
@@ -112,8 +112,12 @@ final class AlterSystemCheck {
   }
 
   private static List<Fact> tried(Connection connection) throws SQLException {
-    String statement = Sql.first(connection, AS_IT_STANDS, row -> AlterSystem.statement("primary_slot_name", row.getString(1)));
- if (statement == null) {
+    String statement =
+        Sql.first(
+            connection,
+            AS_IT_STANDS,
+            row -> AlterSystem.statement("primary_slot_name", row.getString(1)));
+    if (statement == null) {
       if (text(connection, HUNG).equals("t")) {
         return List.of(
             new Fact(Kind.UNWRITTEN_SETTING, "the statement hangs; check the disk", "", ""));

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 
 import java.lang.System.Logger;
@@ -9,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
@@ -133,22 +133,24 @@ public final class OwnershipMarkerWriter {
    */
   static boolean write(Connection connection, String before, String hold) throws SQLException {
     execute(connection, "set application_name = 'failover-dashboard: hold'");
-return Transactions.call(connection, _ -> {
-    execute(connection, "set transaction read write");
-    execute(connection, "set local synchronous_commit = local");
-    execute(connection, ALONE);
-    String unchanged =
-        NodeSql.text(
-            connection,
-            UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
-    if (!unchanged.equals("t")) {
-      return false;
-    }
-    execute(
+    return Transactions.call(
         connection,
-        "alter role current_user in database template0 set application_name = '%s'"
-            .formatted(hold.replace("'", "''")));
-return true;
-});
+        _ -> {
+          execute(connection, "set transaction read write");
+          execute(connection, "set local synchronous_commit = local");
+          execute(connection, ALONE);
+          String unchanged =
+              NodeSql.text(
+                  connection,
+                  UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
+          if (!unchanged.equals("t")) {
+            return false;
+          }
+          execute(
+              connection,
+              "alter role current_user in database template0 set application_name = '%s'"
+                  .formatted(hold.replace("'", "''")));
+          return true;
+        });
   }
 }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -16,8 +15,8 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores and caches the installation id and its cluster ownership records. */

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.WalRetentionRules;

@@ -1,15 +1,14 @@
 package org.failoverdashboard.failover.internal.repository;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +24,8 @@ public final class ControlSql {
     return SqlErrors.translate(failure);
   }
 
-  public static <T extends @Nullable Object> T transaction(DataSource database, Transactions.Work<T, RuntimeException> work)
-      throws SQLException {
+  public static <T extends @Nullable Object> T transaction(
+      DataSource database, Transactions.Work<T, RuntimeException> work) throws SQLException {
     return Transactions.call(database, work);
   }
 

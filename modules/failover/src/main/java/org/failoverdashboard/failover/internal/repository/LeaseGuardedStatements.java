@@ -3,7 +3,6 @@ package org.failoverdashboard.failover.internal.repository;
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.NOT_LEADING;
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
 import org.jspecify.annotations.Nullable;

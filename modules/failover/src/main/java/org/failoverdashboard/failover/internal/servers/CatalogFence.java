@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 
 import java.sql.Connection;
@@ -9,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations.PermanentFenceResult;
@@ -123,9 +123,13 @@ final class CatalogFence {
       return false;
     }
     try {
-Transactions.run(connection, _ -> {execute(connection, "set transaction read write");
-execute(connection, "set local synchronous_commit = local");
-execute(connection, change);});
+      Transactions.run(
+          connection,
+          _ -> {
+            execute(connection, "set transaction read write");
+            execute(connection, "set local synchronous_commit = local");
+            execute(connection, change);
+          });
       return true;
     } catch (SQLException refused) {
       return false;

@@ -1,8 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
-import org.failoverdashboard.common.postgres.AlterSystem;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
@@ -13,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -191,7 +190,8 @@ final class ConfigurationFence {
   }
 
   /**
-   * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link AlterSystem#RELOAD}.
+   * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link
+   * AlterSystem#RELOAD}.
    *
    * @param term the term of a switchover, which requires every setting; empty for a best-effort
    *     fence
@@ -256,7 +256,8 @@ final class ConfigurationFence {
       if (commit != null) {
         AlterSystem.write(connection, "synchronous_commit", commit.equals(UNSET) ? null : commit);
       }
-      AlterSystem.write(connection, "synchronous_standby_names", FencingStandbyNames.replaced(names));
+      AlterSystem.write(
+          connection, "synchronous_standby_names", FencingStandbyNames.replaced(names));
     }
     AlterSystem.writeAndReload(connection, "default_transaction_read_only", null);
     return true;
@@ -294,6 +295,4 @@ final class ConfigurationFence {
           return putInForce(connection, "1", RELOAD);
         });
   }
-
-
 }

@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
-import org.failoverdashboard.common.postgres.Transactions;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
@@ -18,7 +16,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -317,10 +317,12 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   /** Waits for its own disk only (PostgreSQL manual, 19.5.1, {@code synchronous_commit}). */
   private static WriteDurability write(Connection connection) throws SQLException {
-Transactions.run(connection, _ -> {
-      execute(connection, "set local synchronous_commit = local");
-      execute(connection, MESSAGE);
-});
+    Transactions.run(
+        connection,
+        _ -> {
+          execute(connection, "set local synchronous_commit = local");
+          execute(connection, MESSAGE);
+        });
     boolean waits = !text(connection, "show synchronous_standby_names").isEmpty();
     return waits ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
   }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
@@ -118,7 +118,7 @@ public final class LogicalSlotSql {
             connection,
             "select from pg_file_settings where name = ? and setting = 'on' and sourcefile like '%/postgresql.auto.conf'",
             setting);
-AlterSystem.writeAndReload(connection, setting, "on");
+    AlterSystem.writeAndReload(connection, setting, "on");
     return !written;
   }
 

@@ -1,10 +1,10 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -73,7 +73,7 @@ final class ManagedStandbyWriter {
       throw new SQLException(refused.reason(), refused);
     }
     requireUnchanged(session, standby, before, names);
-AlterSystem.writeAndReload(session, "synchronous_standby_names", names);
+    AlterSystem.writeAndReload(session, "synchronous_standby_names", names);
     if (!await(session, SHOW, names)) {
       throw new SQLException(
           "the new synchronous_standby_names did not take effect; check pg_file_settings and the server's command line");

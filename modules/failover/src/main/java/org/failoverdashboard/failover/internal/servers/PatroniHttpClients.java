@@ -1,8 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStore.PrivateKeyEntry;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -38,8 +37,7 @@ final class PatroniHttpClients {
     Optional<PrivateKeyEntry> key = tls ? certificate.current() : Optional.empty();
     List<Certificate> current = key.map(it -> List.of(it.getCertificateChain())).orElse(List.of());
     if (client == null || (tls && !current.equals(chain))) {
-      client =
-          BoundedHttpClient.direct(context(key), CONNECT_TIMEOUT);
+      client = BoundedHttpClient.direct(context(key), CONNECT_TIMEOUT);
       chain = current;
     }
     return client;

@@ -1,18 +1,15 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.secrets.MissingSecretException;
@@ -331,10 +329,7 @@ public final class PatroniRestClient implements ManagerClient {
         request.header("Content-Type", "application/json");
         authorization(api).ifPresent(it -> request.header("Authorization", it));
       }
-      HttpResponse<String> answer =
-          client.send(
-              request.build(),
-              LONGEST_ANSWER);
+      HttpResponse<String> answer = client.send(request.build(), LONGEST_ANSWER);
       return new Answered(node, answer.statusCode(), answer.body());
     } catch (IllegalArgumentException unfit) {
       return new NoResponse(

@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
-import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVES;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.time.Time;
@@ -315,7 +315,7 @@ final class PrimaryConninfoEditor {
           standby,
           connection -> {
             AlterSystem.writeAndReload(connection, "primary_slot_name", "");
-return true;
+            return true;
           });
     } catch (NodeOperationException failed) {
       throw isForbidden(failed)
@@ -423,6 +423,4 @@ return true;
         AlterSystem.statement("primary_conninfo", upstream),
         "select current_setting('primary_slot_name') from pg_reload_conf()");
   }
-
-
 }

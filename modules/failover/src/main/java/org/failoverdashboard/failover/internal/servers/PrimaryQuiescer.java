@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.domain.FencingStandbyNames;

@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
-import org.failoverdashboard.common.postgres.AlterSystem;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
@@ -156,8 +156,7 @@ final class WalReceiverControl {
     DetachStatus detachStatus =
         sql.on(
             standby,
-            connection ->
-                read(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD));
+            connection -> read(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD));
     long deadline = time.nanoTime() + timeout.toNanos();
     while (!detachStatus.settled()
         && !detachStatus.paused()

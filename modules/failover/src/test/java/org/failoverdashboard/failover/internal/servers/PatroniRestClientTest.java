@@ -1,12 +1,11 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.junit.jupiter.api.Timeout;
-import java.net.InetSocketAddress;
-import com.sun.net.httpserver.HttpServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +33,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -210,22 +210,27 @@ class PatroniRestClientTest implements Inventory {
     }
   }
 
-@Test
-@Timeout(20)
-void timesOutWhenTheResponseBodyStalls() throws IOException, InterruptedException {
-HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-server.createContext("/", exchange -> {
-exchange.sendResponseHeaders(200, 100);
-exchange.getResponseBody().write('{');
-exchange.getResponseBody().flush();
-});
-server.start();
-try {
-api = new PatroniApi(false, server.getAddress().getPort(), null, null);
+  @Test
+  @Timeout(20)
+  void timesOutWhenTheResponseBodyStalls() throws IOException, InterruptedException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 100);
+          exchange.getResponseBody().write('{');
+          exchange.getResponseBody().flush();
+        });
+    server.start();
+    try {
+      api = new PatroniApi(false, server.getAddress().getPort(), null, null);
 
-assertThat(rest.status(clusterOf(node("n1", 1))).silence()).contains("no response within 5 s");
-} finally { server.stop(0); }
-}
+      assertThat(rest.status(clusterOf(node("n1", 1))).silence())
+          .contains("no response within 5 s");
+    } finally {
+      server.stop(0);
+    }
+  }
 
   /** The checks of readiness go on, and so does what they protect. */
   @Test

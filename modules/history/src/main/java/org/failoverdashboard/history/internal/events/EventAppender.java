@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -18,6 +17,7 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
@@ -60,11 +60,9 @@ public final class EventAppender {
     this.control = control;
   }
 
-
-
   /** Appends all of them, in their order, or none. */
   public void append(List<EventContent> events) throws SQLException {
-Transactions.run(control, connection -> append(connection, events));
+    Transactions.run(control, connection -> append(connection, events));
   }
 
   /** Returns the stream version to pass to {@link #append(DomainEvent, long)}. */
@@ -79,21 +77,21 @@ Transactions.run(control, connection -> append(connection, events));
    * @throws StaleVersionException when something else was appended since; then this one is not
    */
   public void append(DomainEvent event, long seen) throws SQLException {
-Transactions.run(control, connection -> {
-      lock(connection);
-      long now = version(connection, event.stream());
-      if (now != seen) {
-        throw new StaleVersionException("The history of " + event.stream(), seen, now);
-      }
-      appendTo(connection, List.of(event));
-    });
+    Transactions.run(
+        control,
+        connection -> {
+          lock(connection);
+          long now = version(connection, event.stream());
+          if (now != seen) {
+            throw new StaleVersionException("The history of " + event.stream(), seen, now);
+          }
+          appendTo(connection, List.of(event));
+        });
   }
 
   private static long version(Connection connection, String stream) throws SQLException {
     return ends(connection, Set.of(stream)).getOrDefault(stream, HashChain.START).version();
   }
-
-
 
   /** Appends events in the transaction of the change that they describe. */
   public static void appendTo(Connection connection, List<DomainEvent> events) throws SQLException {
@@ -184,6 +182,4 @@ Transactions.run(control, connection -> {
     statement.setString(13, event.payload());
     statement.setBytes(14, HexFormat.of().parseHex(link.hash()));
   }
-
-
 }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.events.EventBacklog;
@@ -211,8 +211,6 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       }
     }
   }
-
-
 
   private void batchDone() {
     queue.done(taken);

@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,6 +15,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.IncidentPhase;
@@ -116,7 +116,9 @@ public final class JdbcEventStore implements EventStore {
         return;
       }
     }
-    Transactions.call(control, connection -> {
+    Transactions.call(
+        control,
+        connection -> {
           // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
           return appendAll(connection, recovered(connection))

@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,6 +9,7 @@ import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
@@ -51,10 +51,15 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
 
   @Override
   public int deliver(String name, Set<String> types, Subscriber subscriber) {
-try { return Transactions.call(control, connection -> {
- OptionalLong position = hold(connection, name);
- return position.isEmpty() ? 0 : deliver(connection, name, position.getAsLong(), types, subscriber);
-});
+    try {
+      return Transactions.call(
+          control,
+          connection -> {
+            OptionalLong position = hold(connection, name);
+            return position.isEmpty()
+                ? 0
+                : deliver(connection, name, position.getAsLong(), types, subscriber);
+          });
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.past;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,6 +9,7 @@ import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.api.past.InventoryVerification;
 import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.InventoryStates;
@@ -63,9 +63,10 @@ public final class InventoryReplay {
   }
 
   /** Both are read as of one moment: an edit and its events are in both or in neither. */
-public InventoryVerification compare() throws SQLException {
-return Transactions.snapshot(control, connection -> replayed(connection).compare(stored(connection)));
-}
+  public InventoryVerification compare() throws SQLException {
+    return Transactions.snapshot(
+        control, connection -> replayed(connection).compare(stored(connection)));
+  }
 
   private static InventoryStates replayed(Connection connection) throws SQLException {
     InventoryStates told = new InventoryStates();

@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.retention;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -20,6 +19,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
@@ -89,13 +89,15 @@ public final class EventRetention {
   }
 
   private long retireSome() throws SQLException {
-    return Transactions.call(control, connection -> {
-        Gone gone = ask(connection);
-        if (!gone.retired().isEmpty()) {
-          EventAppender.appendTo(connection, toEvents(gone));
-        }
-        return gone.retired().stream().mapToLong(PurgedEvents::events).sum();
-});
+    return Transactions.call(
+        control,
+        connection -> {
+          Gone gone = ask(connection);
+          if (!gone.retired().isEmpty()) {
+            EventAppender.appendTo(connection, toEvents(gone));
+          }
+          return gone.retired().stream().mapToLong(PurgedEvents::events).sum();
+        });
   }
 
   private List<DomainEvent> toEvents(Gone gone) throws SQLException {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -9,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 
 /**
@@ -81,15 +81,17 @@ public final class SampleRollup {
 
   /** Whether there was one. */
   private boolean next(SampleResolution level) throws SQLException {
-    return Transactions.call(control, connection -> {
-        Optional<Instant> due = claim(connection, level);
-        if (due.isPresent()) {
-          Instant at = due.get();
-          SamplePartitions.make(connection, level, at, at);
-          Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
-        }
-        return due.isPresent();
-});
+    return Transactions.call(
+        control,
+        connection -> {
+          Optional<Instant> due = claim(connection, level);
+          if (due.isPresent()) {
+            Instant at = due.get();
+            SamplePartitions.make(connection, level, at, at);
+            Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
+          }
+          return due.isPresent();
+        });
   }
 
   private static Optional<Instant> claim(Connection connection, SampleResolution level)

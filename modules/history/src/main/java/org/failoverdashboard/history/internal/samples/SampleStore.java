@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,8 +18,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.api.charts.NodeSample;
-import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -74,18 +73,21 @@ public final class SampleStore {
 
   private void write(List<NodeSample> samples, String copy, List<String> before, List<String> after)
       throws SQLException {
-    try { Transactions.run(control, connection -> {
-        learnSeries(connection, samples);
-        Sql.execute(connection, before.toArray(String[]::new));
-        copy(connection, copy, SampleCopy.lines(samples, series));
-        Sql.execute(connection, after.toArray(String[]::new));
-        MonitoredPeriods.record(connection, observer, samples);
-        markDue(connection, samples);
-});
-} catch (SQLException | RuntimeException e) {
-series.clear();
-throw e;
-}
+    try {
+      Transactions.run(
+          control,
+          connection -> {
+            learnSeries(connection, samples);
+            Sql.execute(connection, before.toArray(String[]::new));
+            copy(connection, copy, SampleCopy.lines(samples, series));
+            Sql.execute(connection, after.toArray(String[]::new));
+            MonitoredPeriods.record(connection, observer, samples);
+            markDue(connection, samples);
+          });
+    } catch (SQLException | RuntimeException e) {
+      series.clear();
+      throw e;
+    }
   }
 
   private static void copy(Connection connection, String copy, byte[] lines) throws SQLException {

@@ -1,12 +1,12 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
@@ -149,8 +149,6 @@ public final class SampleWriter implements Runnable, SampleBacklog {
       lost(samples.size(), e);
     }
   }
-
-
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
   private void lost(int count, SQLException because) {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.regions.internal.secrets;
 
-import org.failoverdashboard.common.postgres.Transactions;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
@@ -105,10 +105,12 @@ public final class SecretKeyRotation {
     AesGcmCipher before = AesGcmCipher.of(previous, PREVIOUS, random);
     SecretKeyRotation rotation =
         new SecretKeyRotation(AesGcmCipher.of(key, random), before, leaving);
-    return Transactions.call(control, connection -> {
-        Map<String, Integer> done = rotation.all(connection);
-        return new KeyRotationResult(done, List.copyOf(rotation.left));
-});
+    return Transactions.call(
+        control,
+        connection -> {
+          Map<String, Integer> done = rotation.all(connection);
+          return new KeyRotationResult(done, List.copyOf(rotation.left));
+        });
   }
 
   private Map<String, Integer> all(Connection connection) throws SQLException {

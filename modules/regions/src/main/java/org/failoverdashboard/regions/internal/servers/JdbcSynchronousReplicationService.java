@@ -1,6 +1,5 @@
 package org.failoverdashboard.regions.internal.servers;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.Resource;
@@ -21,6 +20,7 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;

@@ -9,7 +9,6 @@ import java.util.Set;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
 
 /** Reads server-level settings. */
 final class SystemSettings {
@@ -72,8 +71,6 @@ final class SystemSettings {
     String level = first(server, OF_COMMAND_LINE, COMMIT);
     return level != null && WEAK.contains(level);
   }
-
-
 
   private static @Nullable String first(Connection server, String question, String name)
       throws SQLException {

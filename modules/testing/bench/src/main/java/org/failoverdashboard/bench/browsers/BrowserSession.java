@@ -1,18 +1,17 @@
 package org.failoverdashboard.bench.browsers;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
-import java.time.Duration;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
@@ -32,7 +31,8 @@ public record BrowserSession(URI program, String cookie) {
       HttpResponse<String> shown =
           http.send(HttpRequest.newBuilder(page).timeout(Duration.ofMinutes(1)).build());
       HttpRequest request =
-          HttpRequest.newBuilder(page).timeout(Duration.ofMinutes(1))
+          HttpRequest.newBuilder(page)
+              .timeout(Duration.ofMinutes(1))
               .header("Content-Type", "application/x-www-form-urlencoded")
               .POST(HttpRequest.BodyPublishers.ofString(encoded(form(shown.body(), password))))
               .build();

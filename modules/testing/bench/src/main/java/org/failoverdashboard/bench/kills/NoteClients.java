@@ -1,11 +1,9 @@
 package org.failoverdashboard.bench.kills;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.DashboardServer;
 

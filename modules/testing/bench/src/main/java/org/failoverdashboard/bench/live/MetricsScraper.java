@@ -1,20 +1,19 @@
 package org.failoverdashboard.bench.live;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
-import java.time.Duration;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Base64;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.launcher.LauncherException;
 
@@ -49,7 +48,10 @@ final class MetricsScraper {
     try (BoundedHttpClient http = BoundedHttpClient.create(trustingAnybody(), null)) {
       HttpResponse<String> answer =
           http.send(
-              HttpRequest.newBuilder(address).timeout(Duration.ofMinutes(1)).header("Authorization", authorization).build());
+              HttpRequest.newBuilder(address)
+                  .timeout(Duration.ofMinutes(1))
+                  .header("Authorization", authorization)
+                  .build());
       if (answer.statusCode() != 200) {
         throw new LauncherException(address + " returned " + answer.statusCode());
       }

@@ -1,10 +1,10 @@
 package org.failoverdashboard.bench.regions;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -61,6 +61,4 @@ final class BarePromotion {
       deployment.run("reconnect", region);
     }
   }
-
-
 }

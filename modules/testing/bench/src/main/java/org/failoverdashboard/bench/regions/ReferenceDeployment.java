@@ -1,13 +1,11 @@
 package org.failoverdashboard.bench.regions;
 
-import org.failoverdashboard.common.network.BoundedHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -20,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
@@ -40,8 +39,7 @@ final class ReferenceDeployment {
 
   private final CommandContext context;
   private final Path logs;
-  private final BoundedHttpClient http =
-      BoundedHttpClient.create();
+  private final BoundedHttpClient http = BoundedHttpClient.create();
   private final List<DashboardClient> instances = clients(9080);
   private final List<DashboardClient> patroni = clients(8008);
 
@@ -278,10 +276,17 @@ final class ReferenceDeployment {
 
   private boolean isOk(int region, String path) {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + host(region) + ":9080" + path)).version(HttpClient.Version.HTTP_1_1)
+        HttpRequest.newBuilder(URI.create("http://" + host(region) + ":9080" + path))
+            .version(HttpClient.Version.HTTP_1_1)
             .timeout(Duration.ofSeconds(5))
             .build();
-    try { return http.sendDiscardingBody(request).statusCode() == 200;
-} catch (IOException _) { return false; } catch (InterruptedException _) { Thread.currentThread().interrupt(); return false; }
+    try {
+      return http.sendDiscardingBody(request).statusCode() == 200;
+    } catch (IOException _) {
+      return false;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 }

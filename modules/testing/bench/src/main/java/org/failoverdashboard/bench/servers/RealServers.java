@@ -1,12 +1,12 @@
 package org.failoverdashboard.bench.servers;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
@@ -32,10 +32,8 @@ final class RealServers implements NodeServers {
     @Override
     public void readOnly(boolean on) {
       try (Connection connection = server.connect("postgres")) {
-        Sql.execute(
-            connection,
-            "SET default_transaction_read_only = off");
-AlterSystem.writeAndReload(connection, "default_transaction_read_only", String.valueOf(on));
+        Sql.execute(connection, "SET default_transaction_read_only = off");
+        AlterSystem.writeAndReload(connection, "default_transaction_read_only", String.valueOf(on));
       } catch (SQLException e) {
         throw new LauncherException("Cannot change a server: " + e.getMessage(), e);
       }
