@@ -11,6 +11,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.Decision;
@@ -56,6 +57,16 @@ public abstract class LeaderClusterFixture extends OneCluster {
 
   public static Request switchover(@Nullable String target, String reason) {
     return new Request("orders", Kind.SWITCHOVER, target, List.of(), reason);
+  }
+
+  /** Stores a running rolling restart that {@link #ADMIN} requested. */
+  public UUID rollingRestart() throws SQLException {
+    UUID id = UUID.randomUUID();
+    Sql.update(database, """
+        insert into maintenance_job (id, cluster_id, request, progress, ordered_kind, ordered_by, request_digest)
+        values (?, ?, '{"kind": "RESTART"}', '{}', 'person', 'admin', '')
+        """, id, CLUSTER);
+    return id;
   }
 
   public Operation operation(UUID id) {

@@ -96,6 +96,7 @@ abstract class MovedClusters extends ThreeClusters {
   String deleted = "";
 
   final PassingTime time = new PassingTime();
+  DefaultOperationService operations;
   DefaultRegionMoveService moves;
   RegionMoveExecutor schedule;
 
@@ -215,7 +216,7 @@ abstract class MovedClusters extends ThreeClusters {
             new FailoverCircuitBreaker(
                 massFailures, inventory::regions, watching, emitter, ANN, time),
             time);
-    DefaultOperationService orders =
+    operations =
         new DefaultOperationService(
             inventory,
             new OperationValidator(Set.of()),
@@ -240,8 +241,7 @@ abstract class MovedClusters extends ThreeClusters {
     schedule =
         new RegionMoveExecutor(
             moves,
-            store,
-            orders,
+            store, operations,
             inventory,
             watching,
             snapshotFactory,

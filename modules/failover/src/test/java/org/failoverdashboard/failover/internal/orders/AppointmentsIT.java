@@ -29,6 +29,7 @@ import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
+import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.domain.ScheduleDecision;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
@@ -104,6 +105,33 @@ class AppointmentsIT extends LeaderClusterFixture {
 
     assertThatThrownBy(() -> keep(id)).isInstanceOf(InventoryConflictException.class);
     assertThat(orders().page(null, 10)).isEmpty();
+  }
+
+  @Test
+  void clientKeyDoesNotPreemptAScheduledSwitchover() throws SQLException, FailoverLogException {
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
+    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    orders().submit(switchover("heir", "a new kernel"), ADMIN, "appointment " + id);
+    control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
+    assertThat(scheduler.find(id).orElseThrow().operation()).isNull();
+
+    scheduler.reconcile();
+
+    assertThat(scheduler.find(id).orElseThrow().operation())
+        .isEqualTo(repository().pendingOperations().getFirst().id());
+  }
+
+  @Test
+  void userDoesNotShareKeysWithARuleOfTheSameName() {
+    foreseen = DecisionOutcome.SWITCH_OVER;
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
+    SwitchoverScheduler.Request request =
+        new SwitchoverScheduler.Request(
+            "orders", "heir", time.now().plusSeconds(3600), Duration.ofHours(1), "tonight");
+    UUID byUser = scheduler.schedule(request, Actor.person("home"), Set.of("home"), "key");
+    scheduler.cancel(byUser, ADMIN, "not tonight");
+
+    assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key")).isNotEqualTo(byUser);
   }
 
   @Test

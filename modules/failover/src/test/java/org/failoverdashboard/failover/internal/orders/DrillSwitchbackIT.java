@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -73,24 +74,37 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     assertThat(repository().pendingOperations()).isEmpty();
   }
 
-  /** Its way back is ordered under another key of the same kind. */
   @Test
-  void skipsClustersOfARegionDrill() throws SQLException, FailoverLogException {
-    UUID move = UUID.randomUUID();
-    control.execute(
-        "insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,"
-            + " request_digest) values ('%s', 'EVACUATE', true, 'eu', '{eu}', 'to see it', '%s', '%s',"
-                .formatted(move, ADMIN.kind(), ADMIN.name())
-            + " 'd')");
-    drill("move " + move + " " + UUID.randomUUID() + " 1");
+  void waitsForARollingRestart() throws SQLException, FailoverLogException {
+    drill();
     control.execute("update failover set rejoined_at = clock_timestamp()");
+    rollingRestart();
 
     drills().submitDue(Set.of());
     assertThat(repository().pendingOperations()).isEmpty();
 
-    control.execute("update region_move set drill = false");
+    control.execute("update maintenance_job set state = 'COMPLETED', ended_at = clock_timestamp()");
     drills().submitDue(Set.of());
-    assertThat(repository().pendingOperations()).as("by this alone").hasSize(1);
+    assertThat(repository().pendingOperations()).hasSize(1);
+  }
+
+  @Test
+  void clientKeyDoesNotSuppressTheSwitchback() throws SQLException, FailoverLogException {
+    drill("move " + regionDrill() + " " + CLUSTER + " 1");
+    control.execute("update failover set rejoined_at = clock_timestamp()");
+
+    drills().submitDue(Set.of());
+
+    assertThat(repository().pendingOperations()).hasSize(1);
+  }
+
+  private UUID regionDrill() throws SQLException {
+    UUID move = UUID.randomUUID();
+    Sql.update(database, """
+        insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by, request_digest)
+        values (?, 'EVACUATE', true, 'eu', '{eu}', 'to see it', 'person', 'admin', 'd')
+        """, move);
+    return move;
   }
 
   private UUID drill() throws FailoverLogException {

@@ -358,6 +358,15 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
+  void clientKeyDoesNotBypassTheRollingRestartLock() throws SQLException {
+    String key = rollingRestart() + "/2026-01-01T00:00:00Z";
+
+    assertThatThrownBy(() -> orders().submit(switchover("heir", "maintenance"), ADMIN, key))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining("A rolling restart of orders is running");
+  }
+
+  @Test
   void sameKeyReturnsTheSameOperation() {
     UUID first = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");
     UUID again = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");

@@ -1,0 +1,51 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.junit.jupiter.api.Test;
+
+/** A client's idempotency key has no effect on a move, whatever it looks like. */
+class RegionMoveKeysIT extends MovedClusters {
+  @Test
+  void clientKeyDoesNotPreemptASwitchover() throws SQLException {
+    UUID move = begin(Kind.EVACUATE);
+    UUID forged =
+        operations.submit(
+            new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "mine"),
+            ANN,
+            "move " + move + " " + cluster(1) + " 1");
+    end(1, "REFUSED", home(1));
+    assertThat(states(move)).containsOnly(State.WAITING);
+
+    schedule.reconcile();
+
+    assertThat(operation(move, 1)).isNotEqualTo(forged);
+  }
+
+  @Test
+  void clientKeyDoesNotPreemptTheFailbackOfADrill() throws SQLException {
+    UUID drill =
+        moves.begin(
+            new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true),
+            ANN,
+            Set.of("ann"),
+            null);
+    moves.begin(request(Kind.EVACUATE, "ap"), ANN, Set.of("ann"), "back-of-" + drill);
+    for (int number = 1; number <= 3; number++) {
+      primary(number, away(number));
+    }
+
+    schedule.reconcile();
+
+    assertThat(store.closed()).containsExactly("ap");
+  }
+}
