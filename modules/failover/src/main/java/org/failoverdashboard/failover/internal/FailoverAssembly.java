@@ -80,8 +80,8 @@ import org.failoverdashboard.failover.internal.readiness.DefaultTakeoverService;
 import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
-import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
@@ -112,6 +112,7 @@ public final class FailoverAssembly {
   private final FailoverDependencies given;
   private final LeaderLease lease;
   private final EventEmitter emitter;
+private final AuditedDatabase audited;
   private final LostTransactionStore lostTransactions;
   private final Optional<RejoinAction> rejoinAction;
   private final RejoinCommand rejoinCommand;
@@ -155,7 +156,8 @@ public final class FailoverAssembly {
         new LeaderLease(given.database(), observer + "/" + given.ids().next(), given.time());
     LeaderElection leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
-    this.lostTransactions =
+    this.audited = new AuditedDatabase(given.database(), given.events(), emitter);
+this.lostTransactions =
         new LostTransactionStore(
             given.database(), given.cipher(), given.events(), emitter, Actor.observer(observer));
     this.hostAccess =
@@ -265,8 +267,7 @@ public final class FailoverAssembly {
             given.threads());
     this.rejoinCoordinator = rejoiner();
     this.drillSwitchback =
-        new DrillSwitchback(
-            new LeaseGuardedStatements(given.database(), lease.holder()), lease, given.ids());
+        new DrillSwitchback(audited, orders(), lease);
     ReplicationSlotReconciler slotReconciler =
         new ReplicationSlotReconciler(
             new JdbcReplicationSlots(new NodeSql(given.connections(), node -> false)),
@@ -291,47 +292,37 @@ public final class FailoverAssembly {
     this.approvals =
         new DefaultApprovalService(
             operationService(),
-            new OperationReader(given.database()),
-            new ApprovalStore(given.database(), given.events()),
+            new OperationReader(audited),
+            new ApprovalStore(audited),
             emitter,
             supervisorRegistry::dispatchNow);
-    RegionMoveStore moveStore = new RegionMoveStore(given.database(), given.events());
+    RegionMoveStore moveStore = new RegionMoveStore(audited);
     this.moves =
         new DefaultRegionMoveService(
             given.inventory(),
             given.monitors(),
             snapshotFactory,
-            readiness,
-            managers,
-            moveStore,
-            emitter,
-            given.ids());
+            preview(), managers, moveStore, emitter);
     this.regionMoveExecutor =
         new RegionMoveExecutor(
             moves,
-            moveStore,
-            operationService(),
+            moveStore, orders(), preview(),
             given.inventory(),
             given.monitors(),
             snapshotFactory,
             readiness,
-            node -> logicalSlots.preparing().contains(node),
+            logicalSlots::preparing,
             lease);
     this.scheduler =
         new DefaultSwitchoverScheduler(
             given.inventory(),
             given.monitors(),
             snapshotFactory,
-            readiness,
-            managers,
-            lease,
-            orders(),
+            preview(), managers, lease, orders(),
             given.authority(),
-            new ScheduledSwitchoverStore(given.database(), given.events()),
+            new ScheduledSwitchoverStore(audited),
             emitter,
-            given.ids(),
-            given.time(),
-            repository::hasBegun);
+            given.time(), repository::hasBegun);
     this.archiveGaps =
         new ArchiveGapStore(
             given.database(), given.events(), emitter, Actor.observer(observer), given.time());
@@ -499,15 +490,14 @@ public final class FailoverAssembly {
 
   private JobContext jobContext() {
     return new JobContext(
-        new JobStore(given.database(), given.events(), emitter, lease),
+        new JobStore(audited, lease),
         new NodeInspector(given.connections(), new VirtualThreadExecutor(given.threads())),
         new SlotRestorer(given.connections(), new SlotNameStore(given.database())),
         given.inventory(),
         given.editor(),
         given.monitors(),
         snapshotFactory,
-        readiness,
-        operationService(),
+        readiness, orders(),
         clients,
         given.hooks(),
         rejoinCommand,
@@ -600,13 +590,13 @@ public final class FailoverAssembly {
     return new DefaultOperationService(
         given.inventory(),
         new OperationValidator(ManualFailoverRequest.OVERRIDABLE),
-        new OperationPreview(given.monitors(), snapshotFactory, readiness, managers),
-        new OperationStore(given.database(), given.events()),
-        new OperationReader(given.database()),
+        preview(),
+        new OperationStore(audited),
+        new OperationReader(audited),
         emitter,
-        given.ids(),
-        supervisorRegistry::dispatchNow);
-  }
+        supervisorRegistry::dispatchNow); }
+
+private OperationPreview preview() { return new OperationPreview(given.monitors(), snapshotFactory, readiness, managers); }
 
   /**
    * Pauses or resumes Patroni too, if it manages the cluster.

@@ -29,6 +29,7 @@ import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.PlaintextCipher;
@@ -107,18 +108,22 @@ public abstract class LeaderClusterFixture extends OneCluster {
         Thread.ofVirtual().factory());
   }
 
-  public DefaultOperationService orders() {
+  public EventEmitter emitter() {
     SystemTime time = new SystemTime();
-    UuidV7 ids = new UuidV7(time, new SecureRandom());
-    return new DefaultOperationService(
-        new FixedInventory(known()),
-        new OperationValidator(Set.of("cool-down")),
-        (cluster, request, checked, by) -> decision(foreseen),
-        new OperationStore(database, history),
-        new OperationReader(database),
-        new EventEmitter(events::add, ids, time),
-        ids,
-        () -> {});
+    return new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time);
+  }
+
+  public AuditedDatabase audited() {
+    return new AuditedDatabase(database, history, emitter());
+  }
+
+  public DefaultOperationService orders() {
+    return orders(known());
+  }
+
+  public DefaultOperationService orders(Cluster cluster) {
+    return new DefaultOperationService(new FixedInventory(cluster), new OperationValidator(Set.of("cool-down")),
+    (_, _, _, _) -> decision(foreseen), new OperationStore(audited()), new OperationReader(audited()), emitter(), () -> {});
   }
 
   public Cluster known() {

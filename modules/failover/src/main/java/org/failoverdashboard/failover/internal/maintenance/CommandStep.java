@@ -2,7 +2,6 @@ package org.failoverdashboard.failover.internal.maintenance;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -67,7 +66,7 @@ final class CommandStep {
     this.primaryAliveNanos = polledNanos;
   }
 
-  void execute() throws SQLException, InterruptedException {
+  void execute() throws InterruptedException {
     if (run.step().state() == StepState.PENDING) {
       run.await(JobRun.READY_TIMEOUT, this::blocker);
       if (action != StepAction.REBUILD && !prepareRestart()) {
@@ -84,7 +83,7 @@ final class CommandStep {
   }
 
   /** Returns false if the node no longer needs a restart, as after a rejoin. */
-  private boolean prepareRestart() throws SQLException, InterruptedException {
+  private boolean prepareRestart() throws InterruptedException {
     run.awaitCatchUp(
         timeout(),
         node -> !node.maintenance() && !(run.progress().retry() && node.name().equals(name)));
@@ -95,7 +94,7 @@ final class CommandStep {
         || !node.version().pendingRestart().isEmpty();
   }
 
-  private Optional<String> blocker(ClusterObservations seen) throws SQLException {
+  private Optional<String> blocker(ClusterObservations seen) {
     NodeObservations node = run.node(seen);
     if (action != StepAction.REBUILD
         && node.node().maintenance()
@@ -113,7 +112,7 @@ final class CommandStep {
                 : MaintenanceRules.quorumBlocker(seen, node));
   }
 
-  private void startMaintenance() throws SQLException, InterruptedException {
+  private void startMaintenance() throws InterruptedException {
     if (!run.node(run.observe().observations()).node().maintenance()) {
       context
           .editor()
@@ -136,7 +135,7 @@ final class CommandStep {
         });
   }
 
-  private void runCommand() throws SQLException, InterruptedException {
+  private void runCommand() throws InterruptedException {
     ClusterObservations seen = run.observe().observations();
     NodeObservations node = run.node(seen);
     try {
@@ -216,7 +215,7 @@ final class CommandStep {
       try {
         releaseForFailover();
         reportCopy();
-      } catch (SQLException | RuntimeException error) {
+      } catch (RuntimeException error) {
         LOG.log(
             Level.DEBUG, "Cannot update the job of " + cluster + "; its command continues", error);
       }
@@ -235,7 +234,7 @@ final class CommandStep {
     }
   }
 
-  private void reportCopy() throws SQLException {
+  private void reportCopy() {
     if (action == StepAction.REBUILD) {
       Optional<CopyProgress> copy =
           run.observe()
@@ -257,7 +256,7 @@ final class CommandStep {
             total == null ? "" : " of " + UnitFormat.bytes(total));
   }
 
-  private void awaitEarlierCommand() throws SQLException, InterruptedException {
+  private void awaitEarlierCommand() throws InterruptedException {
     run.await(
         Collections.max(List.of(START_TIMEOUT, timeout().minus(elapsed()))),
         seen -> {
@@ -272,7 +271,7 @@ final class CommandStep {
     run.recordOutput("The output and exit code are unknown, because the leader instance changed.");
   }
 
-  private void verify() throws SQLException, InterruptedException {
+  private void verify() throws InterruptedException {
     long ended = context.time().nanoTime();
     run.await(
         timeout(),

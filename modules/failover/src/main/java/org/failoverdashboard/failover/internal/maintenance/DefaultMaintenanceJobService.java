@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +24,7 @@ import org.failoverdashboard.failover.api.MaintenancePlan;
 import org.failoverdashboard.failover.api.NodeVersion;
 import org.failoverdashboard.failover.internal.maintenance.JobStore.StoredJob;
 import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
-import org.failoverdashboard.failover.internal.repository.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -77,7 +75,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
             HexFormat.of().formatHex(Sha256.of(cluster + " " + RecordMaps.write(request))));
     return job(
         cluster,
-        unchecked(() -> store.findRepeated(sender))
+        store.findRepeated(sender)
             .orElseGet(() -> insert(observe(cluster), request, sender)));
   }
 
@@ -96,16 +94,8 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
             request.kind(),
             sender.by(),
             request.reason());
-    return unchecked(() ->
-        store.insert(
-                id,
-                seen.cluster().id(),
-                request,
-                JobProgress.of(primary, primary, steps, false),
-                sender,
-                event)
-            ? id
-            : store.findRepeated(sender).orElseThrow(() -> conflict(BUSY)));
+    JobProgress progress = JobProgress.of(primary, primary, steps, false);
+    return store.insert(id, seen.cluster().id(), request, progress, sender, event) ? id : store.findRepeated(sender).orElseThrow(() -> conflict(BUSY));
   }
 
   @Override
@@ -118,7 +108,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
             job(cluster, id).kind(),
             by,
             ReasonValidator.required(reason));
-    unchecked(() -> store.cancel(id, event));
+    store.cancel(id, event);
     MaintenanceJob job = job(cluster, id);
     if (job.state() == JobState.COMPLETED) {
       throw conflict("The job is already complete.");
@@ -161,13 +151,8 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
         samePrimary
             ? before.remaining().stream().map(it -> it.action().on(it.node())).toList()
             : stepsOf(new JobPlanner(context, failed.request(), seen).plan(before)));
-    if (!unchecked(
-        () ->
-            store.resume(
-                failed,
-                JobProgress.of(before.originalPrimary(), primary, steps, samePrimary),
-                event))) {
-      throw conflict(BUSY);
+    if (!store.resume(failed, JobProgress.of(before.originalPrimary(), primary, steps, samePrimary), event)) {
+throw conflict(BUSY);
     }
     return job(cluster, id);
   }
@@ -195,7 +180,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
     if (node.maintenance()) {
       throw conflict(name + " is in maintenance. End the maintenance first.");
     }
-    if (!unchecked(() -> store.requestRejoin(node.id(), event))) {
+    if (!store.requestRejoin(node.id(), event)) {
       throw conflict(name + " has no failed rejoin to retry. To replace its data, rebuild it.");
     }
   }
@@ -207,7 +192,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   @Override
   public List<MaintenanceJob> jobs(String cluster) {
-    return unchecked(() -> store.newest(idOf(cluster))).stream().map(StoredJob::job).toList();
+    return store.newest(idOf(cluster)).stream().map(StoredJob::job).toList();
   }
 
   @Override
@@ -244,7 +229,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   private StoredJob find(String cluster, UUID id) {
     ClusterId owner = idOf(cluster);
-    return unchecked(() -> store.find(id))
+    return store.find(id)
         .filter(it -> it.cluster().equals(owner))
         .orElseThrow(() -> new NotInInventoryException(cluster + " has no job " + id + "."));
   }

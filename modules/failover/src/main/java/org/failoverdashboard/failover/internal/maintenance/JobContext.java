@@ -13,9 +13,9 @@ import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.hosts.HostScript;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -43,7 +43,7 @@ public record JobContext(
     MonitoringService monitoring,
     SnapshotFactory snapshots,
     PreflightChecks readiness,
-    OperationService operations,
+    DefaultOperationService operations,
     Poolers poolers,
     HookSettings commands,
     RejoinCommand rejoin,

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
-import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +29,7 @@ public final class JobExecutor {
   }
 
   /** Starts missing workers and passes on cancellations. Called every second. */
-  public void reconcile() throws SQLException {
+  public void reconcile() {
     // Before the query, so that a job which ends in between is not started again.
     workers.values().removeIf(it -> !it.thread().isAlive());
     if (!context.leadership().leading()) {
@@ -58,7 +57,7 @@ public final class JobExecutor {
             run.execute();
           } catch (InterruptedException | CancellationException handedOver) {
             // The next leader instance continues the job.
-          } catch (SQLException | RuntimeException error) {
+          } catch (RuntimeException error) {
             errors.accept(job.job().cluster(), error);
           }
         });

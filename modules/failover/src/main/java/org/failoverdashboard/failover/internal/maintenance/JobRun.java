@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ final class JobRun {
   /** Returns what a step is still waiting for. */
   @FunctionalInterface
   interface Obstacle {
-    Optional<String> in(ClusterObservations seen) throws SQLException;
+    Optional<String> in(ClusterObservations seen);
   }
 
   private final JobContext context;
@@ -71,7 +70,7 @@ final class JobRun {
     this.canceled = stored.job().state() == JobState.CANCELING;
   }
 
-  void execute() throws SQLException, InterruptedException {
+  void execute() throws InterruptedException {
     String subject = "The " + stored.job().kind().label();
     try {
       while (!progress.remaining().isEmpty()) {
@@ -132,17 +131,17 @@ final class JobRun {
   }
 
   /** Stores the progress with the current step in a new state. */
-  void enter(StepState state, JobProgress next) throws SQLException {
+  void enter(StepState state, JobProgress next) {
     if (state == StepState.RUNNING) {
-      // A cancellation that was accepted a moment ago must prevent the step.
-      context
-          .store()
-          .find(stored.job().id())
-          .filter(it -> it.job().state() == JobState.CANCELING)
-          .ifPresent(_ -> cancel());
-      requireNotCanceled();
-    }
-    save(next.withCurrent(next.current().in(state, context.time().now())), null, List.of());
+      stopIfCanceling();
+}
+save(next.withCurrent(next.current().in(state, context.time().now())), null, List.of());
+  }
+
+  /** Reads the stored state, because a cancellation may have been accepted a moment ago. */
+  void stopIfCanceling() {
+    context.store().find(stored.job().id()).filter(it -> it.job().state() == JobState.CANCELING).ifPresent(_ -> cancel());
+    requireNotCanceled();
   }
 
   /** Keeps the command's output for the next save. PostgreSQL cannot store NUL. */
@@ -150,7 +149,7 @@ final class JobRun {
     progress = progress.withCurrent(step().withOutput(output.replace("\0", "")));
   }
 
-  void report(String activity, @Nullable CopyProgress copy) throws SQLException {
+  void report(String activity, @Nullable CopyProgress copy) {
     JobProgress next = progress.withDetail(step().description() + ": " + activity, copy);
     if (!next.equals(progress) && passed(savedNanos, REPORT_INTERVAL)) {
       save(next, null, List.of());
@@ -161,7 +160,7 @@ final class JobRun {
    * Waits until the obstacle is gone. Stops the job on a timeout, a cancellation, a pause, or a
    * failure of the primary.
    */
-  void await(Duration timeout, Obstacle obstacle) throws SQLException, InterruptedException {
+  void await(Duration timeout, Obstacle obstacle) throws InterruptedException {
     long start = context.time().nanoTime();
     while (true) {
       ClusterObserved seen = observe();
@@ -187,7 +186,7 @@ final class JobRun {
 
   /** Waits until the selected standbys have replayed what the primary has written so far. */
   void awaitCatchUp(Duration timeout, Predicate<Node> selected)
-      throws SQLException, InterruptedException {
+      throws InterruptedException {
     long start = context.time().nanoTime();
     await(
         timeout,
@@ -212,7 +211,7 @@ final class JobRun {
   }
 
   /** Returns why no step can start now. */
-  Optional<String> blocker(ClusterObservations seen) throws SQLException {
+  Optional<String> blocker(ClusterObservations seen) {
     requireNotCanceled();
     if (seen.primaryDataReplaced()) {
       return Optional.of(
@@ -291,7 +290,7 @@ final class JobRun {
     }
   }
 
-  private void finish(JobState result, String type, String detail) throws SQLException {
+  private void finish(JobState result, String type, String detail) {
     save(progress.withDetail(detail, null), result, event(type, detail));
   }
 
@@ -307,8 +306,7 @@ final class JobRun {
             reason));
   }
 
-  private void save(JobProgress next, @Nullable JobState result, List<DomainEvent> events)
-      throws SQLException {
+  private void save(JobProgress next, @Nullable JobState result, List<DomainEvent> events) {
     if (!context.store().save(stored.job().id(), revision, next, result, events)) {
       throw new CancellationException("another instance has taken over the job");
     }

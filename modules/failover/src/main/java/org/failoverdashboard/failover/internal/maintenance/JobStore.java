@@ -2,27 +2,23 @@ package org.failoverdashboard.failover.internal.maintenance;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.domain.RecordMaps;
-import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
-import org.failoverdashboard.failover.internal.orders.OperationStore;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
-import org.failoverdashboard.failover.internal.repository.ControlSql.IdempotentRequest;
+import org.failoverdashboard.failover.internal.orders.Admission;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -50,43 +46,35 @@ public final class JobStore {
       JobProgress progress,
       long revision) {}
 
-  private final DataSource database;
-  private final EventStore events;
-  private final EventEmitter emitter;
+  private final AuditedDatabase database;
   private final LeaderLease lease;
 
-  public JobStore(DataSource database, EventStore events, EventEmitter emitter, LeaderLease lease) {
+  public JobStore(AuditedDatabase database, LeaderLease lease) {
     this.database = database;
-    this.events = events;
-    this.emitter = emitter;
     this.lease = lease;
   }
 
-  List<StoredJob> active() throws SQLException {
-    return Sql.list(database, SELECT + "ended_at is null", JobStore::read);
+  List<StoredJob> active()  {
+    return database.list( SELECT + "ended_at is null", JobStore::read);
   }
 
-  List<StoredJob> newest(ClusterId cluster) throws SQLException {
-    return Sql.list(
-        database,
+  List<StoredJob> newest(ClusterId cluster)  {
+    return database.list(
         SELECT + "cluster_id = ? order by ended_at is not null, job.id desc limit 20",
         JobStore::read,
         cluster.value());
   }
 
-  Optional<StoredJob> find(UUID id) throws SQLException {
-    return Sql.list(database, SELECT + "job.id = ?", JobStore::read, id).stream().findFirst();
+  Optional<StoredJob> find(UUID id)  {
+    return database.list( SELECT + "job.id = ?", JobStore::read, id).stream().findFirst();
   }
 
-  Optional<UUID> findRepeated(IdempotentRequest request) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return Optional.ofNullable(
-          ControlSql.findByIdempotencyKey(connection, "maintenance_job", request));
-    }
-  }
+  Optional<UUID> findRepeated(IdempotentRequest request)  {
+    return database.call(connection -> request.findIn(connection, "maintenance_job"));
+}
 
-  boolean hasActiveOperation(ClusterId cluster) throws SQLException {
-    return !Sql.list(database, OperationStore.BUSY, _ -> true, cluster.value()).isEmpty();
+boolean hasActiveOperation(ClusterId cluster)  {
+    return !database.list( Admission.BUSY, _ -> true, cluster.value()).isEmpty();
   }
 
   /** Returns false if the cluster has an active job or the key is in use. */
@@ -97,8 +85,8 @@ public final class JobStore {
       JobProgress progress,
       IdempotentRequest sender,
       DomainEvent event)
-      throws SQLException {
-    return change(
+       {
+    return database.changeAfterEvents(
         List.of(event),
         """
         insert into maintenance_job (id, cluster_id, request, progress, ordered_kind, ordered_by, idempotency_key, request_digest)
@@ -114,8 +102,8 @@ public final class JobStore {
         sender.digest());
   }
 
-  boolean cancel(UUID id, DomainEvent event) throws SQLException {
-    return change(
+  boolean cancel(UUID id, DomainEvent event)  {
+    return database.changeAfterEvents(
         List.of(event),
         """
         update maintenance_job set state = case state when 'RUNNING' then 'CANCELING' else 'CANCELED' end
@@ -125,15 +113,15 @@ public final class JobStore {
   }
 
   /** Returns false unless the node's last rejoin failed. */
-  boolean requestRejoin(NodeId node, DomainEvent event) throws SQLException {
-    return change(
+  boolean requestRejoin(NodeId node, DomainEvent event)  {
+    return database.changeAfterEvents(
         List.of(event),
         "update rejoin_failure set retry_requested = true where node_id = ?",
         node.value());
   }
 
-  boolean resume(StoredJob failed, JobProgress progress, DomainEvent event) throws SQLException {
-    return change(
+  boolean resume(StoredJob failed, JobProgress progress, DomainEvent event)  {
+    return database.changeAfterEvents(
         List.of(event),
         """
         update maintenance_job job set state = 'RUNNING', ended_at = null, progress = ?::jsonb, revision = revision + 1
@@ -156,8 +144,8 @@ public final class JobStore {
       JobProgress progress,
       @Nullable JobState result,
       List<DomainEvent> caused)
-      throws SQLException {
-    return change(
+       {
+    return database.changeAfterEvents(
         caused,
         SAVE,
         LeaderLease.NAME,
@@ -167,29 +155,6 @@ public final class JobStore {
         result == null ? null : result.name(),
         id,
         revision);
-  }
-
-  private boolean change(List<DomainEvent> caused, String sql, @Nullable Object... parameters)
-      throws SQLException {
-    boolean changed =
-        ControlSql.transaction(
-            database,
-            connection -> {
-              // The events come first, so that waiting for the event store never holds a lock on
-              // the lease.
-              if (!caused.isEmpty()) {
-                events.append(connection, caused);
-              }
-              if (Sql.update(connection, sql, parameters) == 1) {
-                return true;
-              }
-              connection.rollback();
-              return false;
-            });
-    if (changed) {
-      caused.forEach(emitter::publish);
-    }
-    return changed;
   }
 
   private static String json(Record value) {
@@ -204,7 +169,7 @@ public final class JobStore {
     }
   }
 
-  private static StoredJob read(ResultSet row) throws SQLException {
+  private static StoredJob read(ResultSet row) throws SQLException  {
     JobRequest request = parse(row.getString("request"), JobRequest.class);
     JobProgress progress = parse(row.getString("progress"), JobProgress.class);
     return new StoredJob(

@@ -1,10 +1,9 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
-import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
@@ -12,7 +11,8 @@ import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
-import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.failover.internal.orders.OperationParent;
+import org.failoverdashboard.failover.internal.orders.Submission;
 import org.failoverdashboard.regions.api.hooks.Hook;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ record SwitchoverStep(JobContext context, JobRun run) {
         cluster, Operation.Kind.SWITCHOVER, target, job.overrides(), job.reason());
   }
 
-  void execute() throws SQLException, InterruptedException {
+  void execute() throws InterruptedException {
     MaintenanceJob job = run.stored().job();
     if (!run.progress().primary().equals(run.step().node())) {
       switchOver(job, request(job.cluster(), run.step().node(), run.stored().request()));
@@ -34,21 +34,20 @@ record SwitchoverStep(JobContext context, JobRun run) {
   }
 
   private void switchOver(MaintenanceJob job, OperationService.Request request)
-      throws SQLException, InterruptedException {
-    UUID id;
-    try {
-      if (run.step().state() == StepState.PENDING) {
-        run.await(JobRun.READY_TIMEOUT, seen -> run.blocker(seen).or(() -> refusal(request)));
-        run.checkSettings();
-        run.enter(StepState.RUNNING, run.progress());
-      }
-      // With this key, the next leader instance finds the same switchover.
-      id =
-          context
-              .operations()
-              .submit(request, job.requestedBy(), job.id() + "/" + run.step().startedAt());
-    } catch (InventoryConflictException | InvalidInputException refused) {
-      throw new StepException("The switchover was refused: " + refused.getMessage());
+      throws InterruptedException {
+    if (run.step().state() == StepState.PENDING) {
+      run.await(JobRun.READY_TIMEOUT, seen -> run.blocker(seen).or(() -> refusal(request)));
+      run.checkSettings();
+      run.enter(StepState.RUNNING, run.progress());
+    }
+    // A step's start time is stored, and changes only when a user resumes the job.
+    long attempt = Objects.requireNonNull(run.step().startedAt()).toEpochMilli();
+    Submission submission = context.operations().submitFor(
+        new OperationParent(OperationParent.Type.JOB, job.id(), attempt), request, job.requestedBy(), Set.of(job.requestedBy().name()));
+    UUID id = submission.id();
+    if (id == null) {
+      run.stopIfCanceling();
+      throw new StepException("The switchover was refused: " + submission.rejection());
     }
     Operation operation;
     do {

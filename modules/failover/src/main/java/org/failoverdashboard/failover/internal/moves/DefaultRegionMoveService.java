@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.moves;
 
 import static java.util.stream.Collectors.joining;
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
 
 import java.time.Instant;
 import java.util.Collections;
@@ -17,20 +16,13 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.domain.PatroniRules;
-import org.failoverdashboard.core.domain.ReadinessRules;
-import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
-import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
@@ -40,6 +32,8 @@ import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
 import org.failoverdashboard.failover.internal.orders.OperationPreview;
+import org.failoverdashboard.failover.internal.orders.Submission;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -49,7 +43,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
@@ -64,29 +57,28 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   private final Inventory inventory;
   private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
-  private final PreflightChecks preflightChecks;
+  private final OperationPreview preview;
   private final ManagerClient managerClient;
   private final RegionMoveStore store;
   private final EventEmitter emitter;
-  private final IdGenerator idGenerator;
+  
 
   public DefaultRegionMoveService(
       Inventory inventory,
       MonitoringService monitors,
       SnapshotFactory snapshotFactory,
-      PreflightChecks preflightChecks,
+      OperationPreview preview,
       ManagerClient managerClient,
       RegionMoveStore store,
-      EventEmitter emitter,
-      IdGenerator idGenerator) {
+      EventEmitter emitter) {
     this.inventory = inventory;
     this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
-    this.preflightChecks = preflightChecks;
+    this.preview = preview;
     this.managerClient = managerClient;
     this.store = store;
     this.emitter = emitter;
-    this.idGenerator = idGenerator;
+    
   }
 
   // ---- requests
@@ -123,7 +115,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   private MoveScope deleted(Request request) {
     String code = request.region();
     RegionMove emptied =
-        unchecked(() -> store.read(RegionMoveStore.CLOSING)).stream()
+        store.read(RegionMoveStore.CLOSING).stream()
             .map(Stored::move)
             .filter(move -> request.kind() == Kind.RETURN && move.regions().contains(code))
             .findFirst()
@@ -136,9 +128,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   @Override
   public List<ClusterMovePreview> preview(Request request) {
     MoveScope moveScope = resolveScope(request);
-    Set<String> closed = new HashSet<>(unchecked(store::closed));
+    Set<String> closed = new HashSet<>(store.closed());
     if (request.kind() == Kind.EVACUATE) {
-      requireOpen(moveScope.regions());
+      store.requireOpen(moveScope.regions());
       closed.addAll(moveScope.regions());
     } else {
       moveScope.regions().forEach(closed::remove);
@@ -160,21 +152,8 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     Cluster cluster = seen.observations().cluster();
     // Once the region is open again, the rules may replace a lost primary by who stands there.
     boolean lost = request.kind() == Kind.RETURN && seen.diagnosis().kind().primaryLost();
-    Decision decision;
-    if (lost) {
-      decision =
-          ReadinessRules.predict(supposed(seen, closed), preflightChecks.cached(home.cluster()));
-    } else if (managerClient.manages(cluster.id())
-        && !usesDrill(request.kind(), request.drill(), cluster)) {
-      decision =
-          PatroniRules.decide(
-              supposed(seen, closed),
-              DecisionOutcome.SWITCH_OVER,
-              request.kind() == Kind.RETURN ? home.node() : null,
-              OperationPreview.managerStatus(managerClient, cluster));
-    } else {
-      decision = switchOver(request.kind(), request.drill(), home, seen, closed);
-    }
+    Decision decision = lost ? preview.forecastFailover(seen, closed)
+        : preview.forecast(seen, operationKind(request.kind(), request.drill(), cluster), home.target(request.kind()), closed);
     Optional<Node> target =
         switch (decision.outcome()) {
           case FAIL_OVER -> decision.bestCandidate().map(PromotionCandidate::node);
@@ -203,39 +182,10 @@ public final class DefaultRegionMoveService implements RegionMoveService {
         target.isPresent() ? decision.loss() : null);
   }
 
-  private DecisionSnapshot supposed(ClusterObserved seen, Set<String> closed) {
-    return snapshotFactory.snapshot(seen).ifLeading().withClosedRegions(closed);
-  }
-
-  /** Applies the switchover rules without contacting Patroni, which may still refuse. */
-  Decision switchOver(
-      Kind kind, boolean drill, Home home, ClusterObserved seen, Set<String> closed) {
-    DecisionSnapshot supposed = supposed(seen, closed);
-    NodeId target = kind == Kind.RETURN ? home.node() : null;
-    Readiness readiness = preflightChecks.cached(home.cluster());
-    if (!usesDrill(kind, drill, seen.observations().cluster())) {
-      return SwitchoverRules.decide(supposed, target, readiness);
-    }
-    return managerClient.manages(home.cluster())
-        ? PatroniRules.drill(supposed, managerClient.manager(home.cluster()))
-        : SwitchoverRules.drill(supposed, target, readiness);
-  }
-
-  /**
-   * Returns whether to use a drill operation. A cluster that forbids drills fails back by a plain
-   * switchover.
-   */
-  boolean usesDrill(Kind kind, boolean drill, Cluster cluster) {
-    return drill
-        && (kind == Kind.EVACUATE
-            || cluster.policy().drillsAllowed() && !managerClient.manages(cluster.id()));
-  }
-
-  private void requireOpen(List<String> regions) {
-    unchecked(() -> {
-      store.requireOpen(regions);
-      return regions;
-    });
+  /** A cluster that forbids drills fails back by a plain switchover. */
+  Operation.Kind operationKind(Kind kind, boolean drill, Cluster cluster) {
+    boolean allowed = cluster.policy().drillsAllowed() && !managerClient.manages(cluster.id());
+    return drill && (kind == Kind.EVACUATE || allowed) ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER;
   }
 
   /** The clusters that are to be moved, the most important first. */
@@ -252,7 +202,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
    */
   private List<Home> inside(MoveScope moveScope) {
     boolean coming =
-        unchecked(() -> store.read(RegionMoveStore.OPEN)).stream()
+        store.read(RegionMoveStore.OPEN).stream()
             .filter(it -> it.move().kind() == Kind.RETURN)
             .flatMap(it -> it.rows().stream())
             .filter(row -> row.member().state() == State.MOVING && !row.atHome())
@@ -279,10 +229,10 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   /** What evacuations moved out of these regions, and nothing else. */
   private List<Home> evacuatedClusters(MoveScope moveScope) {
     List<Stored> closing =
-        unchecked(() -> store.read(RegionMoveStore.CLOSING)).stream()
+        store.read(RegionMoveStore.CLOSING).stream()
             .filter(it -> it.move().regions().stream().anyMatch(moveScope.regions()::contains))
             .toList();
-    return evacuatedClusters(moveScope, closing, unchecked(() -> store.read(RegionMoveStore.ALL)));
+    return evacuatedClusters(moveScope, closing, store.read(RegionMoveStore.ALL));
   }
 
   /**
@@ -391,61 +341,47 @@ public final class DefaultRegionMoveService implements RegionMoveService {
                 request.region(),
                 request.failureDomain(),
                 reason);
-    UUID before =
-        idempotencyKey == null
-            ? null
-            : unchecked(() -> Optional.ofNullable(store.recorded(by, idempotencyKey, digest)))
-                .orElse(null);
-    if (before != null) {
-      return before;
-    }
+    IdempotentRequest sender = new IdempotentRequest(by, idempotencyKey, digest);
+    return store.findRepeated(sender).orElseGet(() -> begin(request, sender, responsible, null));
+  }
+
+  /** Fails a drill back on behalf of its requester, unless a user has done so. */
+  void failBack(Stored drill) {
+    RegionMove move = drill.move();
+    Request request = new Request(Kind.RETURN, move.regions().getFirst(), move.regions().size() > 1,
+            Submission.reason("back after the drill", move.reason()), true);
+    Submission.of(() -> begin(request, new IdempotentRequest(move.orderedBy(), null, ""), drill.responsible(), move.id()));
+  }
+
+  private UUID begin(Request request, IdempotentRequest sender, Set<String> responsible, @Nullable UUID parent) {
+    String reason = ReasonValidator.required(request.reason());
     MoveScope moveScope = resolveScope(request);
     List<Home> homes = homes(request.kind(), moveScope);
-    UUID id = idGenerator.next();
+    UUID id = emitter.newId();
     DomainEvent told =
         emitter.fleetEvent(
-            request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened",
-            by,
+            request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened", sender.by(),
             reason,
             Map.of(
                 "move", id.toString(),
                 "place", moveScope.place(),
                 "regions", moveScope.regions(),
                 "clusters", homes.size()));
-    UUID recorded =
-        unchecked(() ->
-            store.record(
-                new RegionMoveStore.Entry(
-                    id,
-                    request.kind(),
-                    request.drill(),
-                    moveScope.place(),
-                    moveScope.regions(),
-                    reason,
-                    by,
-                    responsible,
-                    idempotencyKey,
-                    digest,
-                    homes),
-                told));
-    if (recorded.equals(id)) {
-      emitter.publish(told);
-    }
-    return recorded;
+    return store.record(new RegionMoveStore.Entry(id, request.kind(), request.drill(), moveScope.place(), moveScope.regions(), reason, sender, responsible, parent, homes), told);
   }
 
   // ---- reading and pausing
 
   @Override
   public Optional<RegionMove> move(UUID id) {
-    return unchecked(() -> store.read(RegionMoveStore.ONE, id)).stream()
+    return store.read(RegionMoveStore.ONE, id).stream()
         .map(Stored::move)
         .findFirst();
   }
 
   @Override
   public List<RegionMove> moves() {
-    return unchecked(() -> store.read(RegionMoveStore.ALL)).stream().map(Stored::move).toList();
+    return store.read(RegionMoveStore.ALL).stream().map(Stored::move).toList();
   }
 
   @Override
@@ -455,15 +391,8 @@ public final class DefaultRegionMoveService implements RegionMoveService {
 
   @Override
   public void setPaused(UUID id, boolean held, Actor by) {
-    boolean changed =
-        change(
-            id,
-            by,
-            held ? "paused: no further switchovers will start" : "resumed",
-            "update region_move set held = ? where id = ? and ended_at is null",
-            held,
-            id);
-    if (!changed) {
+    String action = held ? "paused: no further switchovers will start" : "resumed";
+    if (!store.setPaused(id, held, changed(id, by, action))) {
       throw move(id).isEmpty() ? unknown(id) : hasEnded(id);
     }
   }
@@ -478,12 +407,10 @@ public final class DefaultRegionMoveService implements RegionMoveService {
       throw new InventoryConflictException("", "Move " + id + " is running. Pause it first.");
     }
     DomainEvent told = changed(id, by, "ended: the remaining clusters were not moved");
-    if (move.count(State.MOVING) > 0 || !unchecked(() -> store.end(move, List.of(told)))) {
+    if (move.count(State.MOVING) > 0 || !store.end(move, List.of(told))) {
       throw new InventoryConflictException(
           "",
-          "A cluster of move " + id + " is switching over. End the move when that has finished.");
-    }
-    emitter.publish(told);
+          "A cluster of move " + id + " is switching over. End the move when that has finished."); }
   }
 
   @Override
@@ -495,26 +422,12 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     }
     boolean tried = false;
     for (Row row : move.rows()) {
-      tried |= row.member().state() == State.LEFT && unchecked(() -> store.retry(move, row));
+      tried |= row.member().state() == State.LEFT && store.retry(move, row);
     }
     if (!tried && move.move().kind() == Kind.RETURN) {
-      requireOpen(move.move().regions());
+      store.requireOpen(move.move().regions());
     }
-    change(
-        id,
-        by,
-        "retrying the clusters that did not move or have returned",
-        "update region_move set ended_at = null, held = false where id = ?",
-        id);
-  }
-
-  private boolean change(UUID id, Actor by, String what, String sql, Object... parameters) {
-    DomainEvent told = changed(id, by, what);
-    boolean changed = unchecked(() -> store.change(told, sql, parameters));
-    if (changed) {
-      emitter.publish(told);
-    }
-    return changed;
+    store.restart(id, changed(id, by, "retrying the clusters that did not move or have returned"));
   }
 
   private DomainEvent changed(UUID id, Actor by, String what) {
@@ -522,7 +435,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   private Stored stored(UUID id) {
-    return unchecked(() -> store.read(RegionMoveStore.ONE, id)).stream()
+    return store.read(RegionMoveStore.ONE, id).stream()
         .findFirst()
         .orElseThrow(() -> unknown(id));
   }

@@ -2,39 +2,31 @@ package org.failoverdashboard.failover.internal.moves;
 
 import static java.util.stream.Collectors.toCollection;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.ControlDatabaseException;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.domain.SwitchoverTargets;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
-import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.State;
-import org.failoverdashboard.failover.api.RegionMoveService.Request;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
+import org.failoverdashboard.failover.internal.orders.OperationParent;
+import org.failoverdashboard.failover.internal.orders.OperationPreview;
+import org.failoverdashboard.failover.internal.orders.Submission;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -44,11 +36,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /**
  * Executes evacuations and failbacks, with one switchover per cluster and a few at a time.
  *
- * <p>Invariant: any leader instance can continue from the control database alone. Each switchover
- * has an idempotency key, so it is submitted only once.
+ * <p>Invariant: any leader instance can continue from the control database alone. Each attempt
+ * is submitted only once; see {@link OperationParent}.
  */
 public final class RegionMoveExecutor {
-  private static final Logger LOG = System.getLogger(RegionMoveExecutor.class.getName());
+  
 
   /** Each switchover interrupts writes, and clusters may share hosts. */
   private static final int MOST_AT_ONCE = 8;
@@ -65,34 +57,40 @@ public final class RegionMoveExecutor {
   /** The number of automatic attempts per cluster. */
   private static final int ATTEMPTS = 3;
 
+  /** Reports the nodes whose logical slots are still being copied. */
+  @FunctionalInterface
+  public interface SlotCopies {
+    Set<NodeId> preparing();
+  }
+
   private final DefaultRegionMoveService moves;
   private final RegionMoveStore store;
-  private final OperationService operationService;
+  private final DefaultOperationService operationService;
+private final OperationPreview preview;
   private final Inventory inventory;
   private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
-  private final Predicate<NodeId> awaitsLogicalSlots;
+  private final SlotCopies slotCopies;
   private final Leadership leadership;
 
   public RegionMoveExecutor(
       DefaultRegionMoveService moves,
       RegionMoveStore store,
-      OperationService operationService,
-      Inventory inventory,
+      DefaultOperationService operationService, OperationPreview preview, Inventory inventory,
       MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
-      Predicate<NodeId> awaitsLogicalSlots,
+      SlotCopies slotCopies,
       Leadership leadership) {
     this.moves = moves;
     this.store = store;
     this.operationService = operationService;
-    this.inventory = inventory;
+    this.preview = preview; this.inventory = inventory;
     this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
-    this.awaitsLogicalSlots = awaitsLogicalSlots;
+    this.slotCopies = slotCopies;
     this.leadership = leadership;
   }
 
@@ -100,7 +98,7 @@ public final class RegionMoveExecutor {
    * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called
    * every second.
    */
-  public void reconcile() throws SQLException {
+  public void reconcile()  {
     snapshotFactory.closed(store.closed());
     if (leadership.leading()) {
       store.addArrivedPrimaries();
@@ -117,42 +115,15 @@ public final class RegionMoveExecutor {
       }
       for (Stored closing : store.read(RegionMoveStore.CLOSING)) {
         if (closing.move().drill() && closing.move().endedAt() != null) {
-          failBack(closing);
+          // There is no time limit, because the previous leader instance may have failed.
+moves.failBack(closing);
         }
       }
     }
   }
 
-  /**
-   * Starts a drill's failback on behalf of its requester. There is no time limit, because the
-   * previous leader instance may have failed.
-   */
-  private void failBack(Stored there) throws SQLException {
-    RegionMove move = there.move();
-    List<String> regions = move.regions();
-    Request back =
-        new Request(
-            Kind.RETURN,
-            regions.getFirst(),
-            regions.size() > 1,
-            truncate("back after the drill: " + move.reason()),
-            true);
-    try {
-      moves.begin(back, move.orderedBy(), there.responsible(), "back-of-" + move.id());
-    } catch (InventoryConflictException | NotInInventoryException gone) {
-      // A user has just failed back or deleted the region.
-      LOG.log(Level.DEBUG, gone.getMessage());
-    } catch (ControlDatabaseException away) {
-      throw new SQLException(away.getMessage(), away);
-    }
-  }
-
-  private static String truncate(String reason) {
-    return reason.substring(0, Math.min(reason.length(), ReasonValidator.LONGEST));
-  }
-
   /** Submits the next switchovers. Returns false if no work is left. */
-  private boolean advance(Stored move, Set<String> busy) throws SQLException {
+  private boolean advance(Stored move, Set<String> busy)  {
     // A waiting cluster must not block the retries of others.
     return submitNext(move, busy) > 0
         || triedAgain(move)
@@ -183,22 +154,22 @@ public final class RegionMoveExecutor {
    *
    * @param busy the hosts to skip; updated by this method
    */
-  private long submitNext(Stored move, Set<String> busy) throws SQLException {
-    long moveService = move.rows().stream().filter(Row::moves).count();
+  private long submitNext(Stored move, Set<String> busy)  {
+    long running = move.rows().stream().filter(Row::moves).count();
     int atOnce = concurrencyLimit(move.move().clusters());
     for (Row row : move.rows()) {
       boolean next =
-          moveService < atOnce
+          running < atOnce
               && row.member().state() == State.WAITING
               && !row.busy()
               && hosts(row).noneMatch(busy::contains)
               && (move.move().kind() == Kind.EVACUATE || hasCaughtUp(row.home()));
       if (next && submit(move, row)) {
-        moveService++;
+        running++;
         hosts(row).forEach(busy::add);
       }
     }
-    return moveService;
+    return running;
   }
 
   private Stream<String> hosts(Row row) {
@@ -256,7 +227,7 @@ public final class RegionMoveExecutor {
   }
 
   /** Retries failed clusters, and returns whether a retry has started or may start soon. */
-  private boolean triedAgain(Stored move) throws SQLException {
+  private boolean triedAgain(Stored move)  {
     boolean open = false;
     for (Row row : move.rows()) {
       if (row.member().state() == State.LEFT && row.attempt() % ATTEMPTS != 0) {
@@ -273,10 +244,8 @@ public final class RegionMoveExecutor {
   private boolean couldMove(RegionMove move, Home home) {
     return monitors
         .cluster(home.cluster())
-        .map(seen ->
-            moves.switchOver(move.kind(), move.drill(), home, seen, snapshotFactory.closed()))
-        .filter(decision -> decision.outcome() == DecisionOutcome.SWITCH_OVER)
-        .isPresent();
+        .filter(observed -> preview.obstacle(observed, moves.operationKind(move.kind(), move.drill(), observed.observations().cluster()), home.target(move.kind())).isEmpty())
+.isPresent();
   }
 
   /** Returns whether the original primary has caught up, which the switchover requires. */
@@ -286,39 +255,19 @@ public final class RegionMoveExecutor {
         .map(snapshotFactory::snapshot)
         .filter(seen ->
             SwitchoverTargets.isCaughtUp(seen, home.node())
-                && !awaitsLogicalSlots.test(home.node()))
+                && !slotCopies.preparing().contains(home.node()))
         .isPresent();
   }
 
-  /** Submits the switchover. Returns false if the cluster is busy. */
-  private boolean submit(Stored move, Row row) throws SQLException {
-    boolean back = move.move().kind() == Kind.RETURN;
-    String reason =
-        (back ? "failing back " : "evacuating ")
-            + move.move().place()
-            + ": "
-            + move.move().reason();
-    boolean practises =
-        inventory
-            .cluster(row.home().cluster())
-            .filter(cluster -> moves.usesDrill(move.move().kind(), move.move().drill(), cluster))
-            .isPresent();
-    OperationService.Request order =
-        new OperationService.Request(
-            row.member().cluster(),
-            practises ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER,
-            back ? row.member().home() : null,
-            List.of(),
-            truncate(reason));
-    try {
-      operationService.submit(order, move.move().orderedBy(), move.responsible(), move.key(row));
-      return true;
-    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
-      // Another operation is running, or the inventory has just changed.
-      LOG.log(Level.DEBUG, later.getMessage());
-      return false;
-    } catch (ControlDatabaseException away) {
-      throw new SQLException(away.getMessage(), away);
-    }
+  /** Submits the switchover. Returns false if it was rejected. */
+  private boolean submit(Stored stored, Row row) {
+    RegionMove move = stored.move();
+    boolean failback = move.kind() == Kind.RETURN;
+    return inventory.cluster(row.home().cluster())
+        .map(cluster -> new OperationService.Request(cluster.name(), moves.operationKind(move.kind(), move.drill(), cluster),
+            failback ? row.member().home() : null, List.of(),
+            Submission.reason((failback ? "failing back " : "evacuating ") + move.place(), move.reason())))
+        .map(request -> operationService.submitFor(new OperationParent(OperationParent.Type.MOVE, move.id(), row.attempt()), request, move.orderedBy(), stored.responsible()).id())
+        .isPresent();
   }
 }

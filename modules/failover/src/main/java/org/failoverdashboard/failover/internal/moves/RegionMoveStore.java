@@ -11,22 +11,21 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
-import org.failoverdashboard.failover.internal.orders.OperationStore;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
-import org.failoverdashboard.failover.internal.repository.ControlSql.IdempotentRequest;
-import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
+import org.failoverdashboard.failover.internal.orders.Admission;
+import org.failoverdashboard.failover.internal.orders.OperationReader;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -46,7 +45,7 @@ public final class RegionMoveStore {
 
   private static final String TABLE = "region_move";
 
-  private static final String MOVES = "select * from region_move ";
+  
 
   /**
    * Joins each cluster of a move with its destination. A cluster has failed back once any node in
@@ -95,19 +94,14 @@ public final class RegionMoveStore {
              home.name as home_name, heir.name as primary_name,
              stands.at_home, place.there,
              operation.id as operation,
-             case when failover.id is not null then failover.state
-                  when operation.ended_as is not null then operation.ended_as
-                  when {until} <= clock_timestamp() then 'EXPIRED'
-                  when operation.id is not null then 'RUNNING'
+             case when operation.state = 'WAITING' then 'RUNNING'
+                  when operation.id is not null then operation.state
                   when move.kind = 'RETURN' and (other.id is not null or exists ({busy}))
                     then 'WAITING'
                   when move.kind = 'RETURN' and home.id is null then 'HOMELESS' end as state,
              case when loss.id is not null then 'its primary failed and was replaced: ' || loss.reason
-                  when failover.state = 'ABANDONED' then failover.reason
-                  when operation.id is not null
-                    then coalesce(operation.outcome, failover.reason,
-                                  case when {until} <= clock_timestamp()
-                                       then 'no leader instance started it in time' end)
+                  when operation.state = 'EXPIRED' then 'no leader instance started it in time'
+                  when operation.id is not null then operation.outcome
                   when move.kind = 'RETURN' and home.id is null and not place.there
                     then 'its original primary is no longer in the inventory'
                   when not member.arrived and move.ended_at is null
@@ -118,28 +112,22 @@ public final class RegionMoveStore {
                   when exists ({busy}) then 'another operation is pending or running'
                   when other.id is not null then 'its primary is being replaced' end as said,
              loss.id is not null as replaced,
-             coalesce(loss.incident_id, failover.incident_id, operation.incident_id)
-               as incident_id,
+             coalesce(loss.incident_id, operation.incident_id) as incident_id,
              array_remove(array(
-               select coalesce((select incident_id from failover tried where tried.id = ordered.id),
-                               ordered.incident_id)
-               from operation ordered
-               where ordered.ordered_by = move.ordered_by and ordered.idempotency_key = any (array(
-                 select {key} || attempt from generate_series(1, member.attempt) attempt))
+               select coalesce(failover.incident_id, child.incident_id)
+               from operation child left join failover on failover.id = child.id
+               where child.parent_id = move.id and child.cluster_id = cluster.id
                union select lost.incident_id {lost}), null) as incidents,
-             coalesce(loss.started_at, failover.started_at, operation.handed_over_at)
-               as started_at,
-             coalesce(loss.ended_at, failover.ended_at, operation.ended_at) as ended_at,
-             coalesce(failover.ended_at, operation.ended_at)
-               > clock_timestamp() - interval '10 s' as lately,
-             coalesce(
-               case when failover.state = 'RUNNING' then failover.started_at
-                    when operation.ended_at is null then operation.handed_over_at end
-                 < clock_timestamp() - interval '30 s', false) as hangs,
+             coalesce(loss.started_at, operation.started_at) as started_at,
+             coalesce(loss.ended_at, operation.ended_at) as ended_at,
+             operation.ended_at > clock_timestamp() - interval '10 s' as lately,
+             operation.state = 'RUNNING'
+               and operation.started_at < clock_timestamp() - interval '30 s' as hangs,
              other.id is not null as busy
       from {places}
-        left join operation on operation.ordered_by = move.ordered_by
-          and operation.idempotency_key = {key} || member.attempt
+        left join lateral (
+          {operations} where parent_id = move.id and operation.cluster_id = member.cluster_id
+            and attempt = member.attempt) operation on true
         left join failover on failover.id = operation.id
         left join failover other on other.cluster_id = cluster.id and other.state = 'RUNNING'
           and other.id is distinct from operation.id
@@ -150,11 +138,10 @@ public final class RegionMoveStore {
       """
           .replace("{places}", PLACES)
           .replace("{lost}", LOST)
-          .replace("{key}", "'move ' || move.id || ' ' || cluster.id || ' ' ")
-          .replace("{until}", PendingOperationStore.UNTIL)
-          .replace(
+          .replace("{operations}", OperationReader.SELECT)
+.replace(
               "{busy}",
-              OperationStore.BUSY.replace(
+              Admission.BUSY.replace(
                   "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
 
   /**
@@ -176,7 +163,7 @@ public final class RegionMoveStore {
   private static final String CAME_HOME =
       """
       update region_move_cluster set arrived = true
-      where move_id = ? and cluster_id = any (?) and arrived is null
+      where move_id = ? and cluster_id = any (?::uuid[]) and arrived is null
       """;
 
   /**
@@ -287,21 +274,24 @@ public final class RegionMoveStore {
       """
           .replace("{places}", PLACES);
 
-  private final DataSource database;
-  private final EventStore events;
+  private final AuditedDatabase database;
 
-  public RegionMoveStore(DataSource database, EventStore events) {
+  public RegionMoveStore(AuditedDatabase database) {
     this.database = database;
-    this.events = events;
   }
 
   /** A cluster to be moved, and the node that was its primary in the region. */
-  record Home(ClusterId cluster, NodeId node) {}
+  record Home(ClusterId cluster, NodeId node) {
+    /** Returns the switchover's target; null for the best candidate. */
+    @Nullable NodeId target(Kind kind) {
+      return kind == Kind.RETURN ? node : null;
+    }
+  }
 
   /**
    * A move to be recorded.
    *
-   * @param digest tells whether a key was used for another request
+   * @param parent the drill that this move fails back; null for a client's request
    */
   record Entry(
       UUID id,
@@ -310,10 +300,7 @@ public final class RegionMoveStore {
       String place,
       List<String> regions,
       String reason,
-      Actor by,
-      Set<String> responsible,
-      @Nullable String key,
-      String digest,
+      IdempotentRequest sender, Set<String> responsible, @Nullable UUID parent,
       List<Home> homes) {}
 
   /**
@@ -344,51 +331,31 @@ public final class RegionMoveStore {
       return rows.stream().filter(row -> row.member().state() == state).count();
     }
 
-    /** Returns the idempotency key of the cluster's switchover. */
-    String key(Row row) {
-      return "move " + move.id() + " " + row.home().cluster() + " " + row.attempt();
     }
-  }
 
   /** Stores a move and its event atomically. Returns the existing id for a repeated request. */
-  UUID record(Entry entry, DomainEvent told) throws SQLException {
-    return ControlSql.transaction(
-        database,
-        connection -> {
-          UUID recorded = record(connection, entry);
-          if (recorded.equals(entry.id())) {
-            events.append(connection, List.of(told));
-          }
-          return recorded;
-        });
+  UUID record(Entry entry, DomainEvent event) {
+    return database.insertOnce(entry.id(), List.of(event), connection -> record(connection, entry));
   }
 
-  /**
-   * What was recorded under that key; null when nothing was.
-   *
-   * @throws InventoryConflictException when it was another request
-   */
-  @Nullable UUID recorded(Actor by, String key, String digest) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return ControlSql.findByIdempotencyKey(
-          connection, TABLE, new IdempotentRequest(by, key, digest));
-    }
+  Optional<UUID> findRepeated(IdempotentRequest sender) {
+    return database.call(connection -> sender.findIn(connection, TABLE));
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     Sql.call(connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text");
-    IdempotentRequest idempotentRequest =
-        new IdempotentRequest(entry.by(), entry.key(), entry.digest());
-    UUID before = ControlSql.findByIdempotencyKey(connection, TABLE, idempotentRequest);
-    if (before != null) {
-      return before;
+    Optional<UUID> repeated = entry.sender().findIn(connection, TABLE);
+    if (repeated.isPresent()) {
+      return repeated.get();
     }
-    String[] regions = entry.regions().toArray(String[]::new);
+    Admission.rejectIfFound(connection, "Drill %s has already been failed back.",
+        "select id from region_move where id = ? and opened_at is not null", entry.parent());
+    
     if (entry.kind() == Kind.EVACUATE) {
       requireOpen(connection, entry.regions());
     }
     boolean back = entry.kind() == Kind.RETURN;
-    Array places = connection.createArrayOf("text", regions);
+    Array places = connection.createArrayOf("text", entry.regions().toArray());
     Sql.update(connection, KEEP, (back ? Kind.EVACUATE : Kind.RETURN).name(), places);
     if (back) {
       Sql.update(connection, REOPEN, places);
@@ -402,13 +369,13 @@ public final class RegionMoveStore {
         entry.kind().name(),
         entry.drill(),
         entry.place(),
-        connection.createArrayOf("text", regions),
+        places,
         entry.reason(),
-        entry.by().kind(),
-        entry.by().name(),
+        entry.sender().by().kind(),
+        entry.sender().by().name(),
         connection.createArrayOf("text", entry.responsible().toArray()),
-        entry.key(),
-        entry.digest());
+        entry.sender().key(),
+        entry.sender().digest());
     if (!back) {
       Sql.update(connection, STILL_AWAY, entry.id(), entry.homes().size(), places);
       Sql.update(connection, END_RETURNS);
@@ -423,23 +390,15 @@ public final class RegionMoveStore {
   /**
    * @throws InventoryConflictException when one of these regions is closed; says which, and by what
    */
-  void requireOpen(List<String> regions) throws SQLException {
-    try (Connection connection = database.getConnection()) {
+  void requireOpen(List<String> regions) {
+    database.call(connection -> {
       requireOpen(connection, regions);
-    }
+      return regions;
+    });
   }
 
   private static void requireOpen(Connection connection, List<String> regions) throws SQLException {
-    String closed =
-        Sql.first(
-            connection,
-            CLOSED,
-            row -> row.getString(1),
-            connection.createArrayOf("text", regions.toArray()));
-    if (closed != null) {
-      throw new InventoryConflictException(
-          "", closed + ". Retry that evacuation, or fail the region back.");
-    }
+    Admission.rejectIfFound(connection, "%s. Retry that evacuation, or fail the region back.", CLOSED, connection.createArrayOf("text", regions.toArray()));
   }
 
   /**
@@ -447,9 +406,7 @@ public final class RegionMoveStore {
    *
    * @return false if it had already ended, or a primary may still arrive in an evacuated region
    */
-  boolean end(Stored move, List<DomainEvent> told) throws SQLException {
-    return ControlSql.transaction(
-        database,
+  boolean end(Stored move, List<DomainEvent> events) { return database.commit(
         connection -> {
           if (Sql.update(connection, END, move.move().id()) == 0) {
             return false;
@@ -459,28 +416,20 @@ public final class RegionMoveStore {
             Sql.update(
                 connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
           }
-          if (!told.isEmpty()) {
-            events.append(connection, told);
-          }
-          return true;
-        });
+          return true; }, ended -> ended ? events : List.of());
   }
 
   /** Adds newly arrived primaries to the running evacuations. */
-  void addArrivedPrimaries() throws SQLException {
-    Sql.update(database, NEWCOMERS);
+  void addArrivedPrimaries() { database.update(NEWCOMERS);
   }
 
   /** Marks clusters as failed back, so that this move ignores their later changes. */
-  void keepArrived(Stored move) throws SQLException {
-    Object[] home =
-        move.rows().stream()
+  void keepArrived(Stored move) {
+    String[] arrived = move.rows().stream()
             .filter(row -> row.member().state() == State.MOVED)
-            .map(row -> row.home().cluster().value())
-            .toArray();
-    try (Connection connection = database.getConnection()) {
-      Sql.update(connection, CAME_HOME, move.move().id(), connection.createArrayOf("uuid", home));
-    }
+            .map(row -> row.home().cluster().value().toString())
+            .toArray(String[]::new);
+    database.update(CAME_HOME, move.move().id(), arrived);
   }
 
   /**
@@ -488,55 +437,57 @@ public final class RegionMoveStore {
    *
    * @return false if one has already started, or the destination is closed
    */
-  boolean retry(Stored move, Row row) throws SQLException {
-    return Sql.update(
-            database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
-        > 0;
+  boolean retry(Stored move, Row row) {
+    return database.update(AGAIN, move.move().id(), row.home().cluster().value(), row.attempt()) > 0;
   }
 
-  /** Updates a move and stores the event atomically. Returns whether a row changed. */
-  boolean change(DomainEvent told, String sql, Object... parameters) throws SQLException {
-    return ControlSql.transaction(
-        database,
-        connection -> {
-          boolean changed = Sql.update(connection, sql, parameters) > 0;
-          if (changed) {
-            events.append(connection, List.of(told));
-          }
-          return changed;
-        });
+  /** Returns false if the move is unknown or has ended. */
+  boolean setPaused(UUID id, boolean paused, DomainEvent event) {
+    return database.change(event, "update region_move set held = ? where id = ? and ended_at is null", paused, id);
+  }
+
+  void restart(UUID id, DomainEvent event) {
+    database.change(event, "update region_move set ended_at = null, held = false where id = ?", id);
   }
 
   /** The codes of all regions into which nothing is to be promoted. */
-  Set<String> closed() throws SQLException {
+  Set<String> closed() {
     String sql =
         "select distinct unnest(regions) from region_move where kind = 'EVACUATE' and opened_at is null";
-    return new HashSet<>(Sql.list(database, sql, row -> row.getString(1)));
+    return new HashSet<>(database.list(sql, row -> row.getString(1)));
   }
 
   /**
    * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN}, {@link #LATEST} or {@link #CLOSING}
    */
-  List<Stored> read(String which, Object... parameters) throws SQLException {
-    List<Stored> read = new ArrayList<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                MOVES + which, ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_READ_ONLY)) {
-      Sql.bind(statement, parameters);
-      try (ResultSet row = statement.executeQuery()) {
-        List<UUID> ids = new ArrayList<>();
-        while (row.next()) {
-          ids.add(row.getObject("id", UUID.class));
-        }
-        Map<UUID, List<Row>> rows = ids.isEmpty() ? Map.of() : rows(connection, ids);
-        row.beforeFirst();
-        while (row.next()) {
-          read.add(stored(row, rows));
+  List<Stored> read(String which, Object... parameters) {
+    return database.call(connection -> {
+      try (PreparedStatement statement = connection.prepareStatement(
+                "select * from region_move " + which, ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_READ_ONLY)) {
+        Sql.bind(statement, parameters);
+        try (ResultSet moves = statement.executeQuery()) {
+          return withClusters(connection, moves);
         }
       }
+    });
+  }
+
+  private static List<Stored> withClusters(Connection connection, ResultSet moves) throws SQLException {
+    Map<UUID, List<Row>> rows = new HashMap<>();
+    while (moves.next()) {
+      rows.put(moves.getObject("id", UUID.class), new ArrayList<>());
     }
-    return read;
+    if (!rows.isEmpty()) {
+      Sql.each(connection, MEMBERS,
+        row -> rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>()).add(row(row)),
+        connection.createArrayOf("uuid", rows.keySet().toArray()));
+    }
+    List<Stored> stored = new ArrayList<>();
+    moves.beforeFirst();
+    while (moves.next()) {
+      stored.add(stored(moves, rows));
+    }
+    return stored;
   }
 
   private static Stored stored(ResultSet row, Map<UUID, List<Row>> all) throws SQLException {
@@ -562,19 +513,6 @@ public final class RegionMoveStore {
             endedAt,
             members);
     return new Stored(move, Set.copyOf(texts(row, "responsible")), rows);
-  }
-
-  private static Map<UUID, List<Row>> rows(Connection connection, List<UUID> moves)
-      throws SQLException {
-    Map<UUID, List<Row>> rows = new HashMap<>();
-    Sql.each(
-        connection,
-        MEMBERS,
-        row ->
-            rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
-                .add(row(row)),
-        connection.createArrayOf("uuid", moves.toArray()));
-    return rows;
   }
 
   private static Row row(ResultSet row) throws SQLException {

@@ -1,18 +1,14 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import javax.sql.DataSource;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
-import org.failoverdashboard.failover.internal.repository.ControlSql;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
@@ -57,13 +53,10 @@ public final class ApprovalStore {
       returning operation.id, cluster.name
       """;
 
-  private final DataSource database;
-  private final EventStore events;
+  private final AuditedDatabase database;
 
-  /** Every change is stored atomically with its event. */
-  public ApprovalStore(DataSource database, EventStore events) {
+  public ApprovalStore(AuditedDatabase database) {
     this.database = database;
-    this.events = events;
   }
 
   /** The cluster and the accountable users of a request. */
@@ -73,83 +66,43 @@ public final class ApprovalStore {
   record Expired(UUID id, String cluster) {}
 
   /** Empty if the operation is unknown or needs no approval. */
-  Optional<Asked> asked(UUID id) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return Optional.ofNullable(
-          Sql.first(
-              connection,
-              RESPONSIBLE,
-              row ->
+  Optional<Asked> asked(UUID id) {
+    return database.list(RESPONSIBLE, row ->
                   new Asked(
                       new ClusterId(row.getObject(1, UUID.class)),
                       Set.of((String[]) row.getArray(2).getArray())),
-              id));
-    }
+              id).stream().findFirst();
   }
 
   /**
    * @throws InventoryConflictException if it is no longer pending, or another operation is running
    */
-  void approve(UUID id, ClusterId cluster, String by, String reason, Risk risk, DomainEvent told)
-      throws SQLException {
-    ControlSql.transaction(
-        database,
+  void approve(UUID id, ClusterId cluster, String by, String reason, Risk risk, DomainEvent event) {
+    database.commit(
         connection -> {
-          requireFree(connection, cluster);
+          Admission.lock(connection, cluster);
+          Admission.rejectIfFound(connection, "Operation %s is pending or running. Wait for it to finish.", Admission.BUSY, cluster.value());
           long expiry = OperationStore.EXPIRY.toMillis();
-          requireOne(
-              Sql.update(
-                  connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id));
-          events.append(connection, List.of(told));
+          requireChanged(Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id) == 1);
           return id;
-        });
-  }
-
-  private static void requireFree(Connection connection, ClusterId cluster) throws SQLException {
-    Sql.call(connection, OperationStore.LOCK, cluster.value());
-    UUID busy =
-        Sql.first(
-            connection, OperationStore.BUSY, row -> row.getObject(1, UUID.class), cluster.value());
-    if (busy != null) {
-      throw new InventoryConflictException(
-          "", "Operation " + busy + " is pending or running. Wait for it to finish.");
-    }
+        }, _ -> List.of(event));
   }
 
   /**
    * @throws InventoryConflictException if it is no longer pending
    */
-  void deny(UUID id, String by, String reason, DomainEvent told) throws SQLException {
-    ControlSql.transaction(
-        database,
-        connection -> {
-          String outcome = "denied by " + by + ": " + reason;
-          requireOne(Sql.update(connection, DENY, by, reason, outcome, id));
-          events.append(connection, List.of(told));
-          return id;
-        });
+  void deny(UUID id, String by, String reason, DomainEvent event) {
+    requireChanged(database.change(event, DENY, by, reason, "denied by " + by + ": " + reason, id));
   }
 
-  /** Expires overdue requests, and returns each event to one caller only. */
-  List<DomainEvent> expire(Function<Expired, DomainEvent> telling) throws SQLException {
-    return ControlSql.transaction(
-        database,
-        connection -> {
-          List<Expired> expired =
-              Sql.list(
-                  connection,
-                  EXPIRE,
-                  row -> new Expired(row.getObject(1, UUID.class), row.getString(2)));
-          List<DomainEvent> told = expired.stream().map(telling).toList();
-          if (!told.isEmpty()) {
-            events.append(connection, told);
-          }
-          return told;
-        });
+  /** Expires overdue requests, each with one event. */
+  void expire(Function<Expired, DomainEvent> eventOf) {
+    database.commit(
+        connection -> Sql.list(connection, EXPIRE, row -> new Expired(row.getObject(1, UUID.class), row.getString(2))),
+        expired -> expired.stream().map(eventOf).toList());
   }
 
-  private static void requireOne(int rows) {
-    if (rows != 1) {
+  private static void requireChanged(boolean changed) { if (!changed) {
       throw new InventoryConflictException(
           "", "The operation no longer awaits approval: it was approved, denied or has expired.");
     }

@@ -1,8 +1,5 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
-
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -31,27 +28,25 @@ public final class DefaultApprovalService implements ApprovalService {
   private final OperationReader reader;
   private final ApprovalStore store;
   private final EventEmitter emitter;
-  private final Runnable wake;
+  private final DefaultOperationService.Dispatcher dispatcher;
 
-  /**
-   * @param wake dispatches pending operations if this instance is the leader
-   */
+  
   public DefaultApprovalService(
       OperationService operationService,
       OperationReader reader,
       ApprovalStore store,
       EventEmitter emitter,
-      Runnable wake) {
+      DefaultOperationService.Dispatcher dispatcher) {
     this.operationService = operationService;
     this.reader = reader;
     this.store = store;
     this.emitter = emitter;
-    this.wake = wake;
+    this.dispatcher = dispatcher;
   }
 
   @Override
   public List<Operation> waiting() {
-    return unchecked(reader::awaitingApproval);
+    return reader.awaitingApproval();
   }
 
   @Override
@@ -113,12 +108,8 @@ public final class DefaultApprovalService implements ApprovalService {
                 "operation", id.toString(),
                 "bytes_at_risk", risk.bytes() == null ? "unknown" : risk.bytes(),
                 "loss", risk.sentence()));
-    unchecked(() -> {
-      store.approve(id, asked.cluster(), person.name(), reason, risk, told);
-      return id;
-    });
-    emitter.publish(told);
-    wake.run();
+    store.approve(id, asked.cluster(), person.name(), reason, risk, told);
+    dispatcher.dispatchNow();
   }
 
   @Override
@@ -133,16 +124,11 @@ public final class DefaultApprovalService implements ApprovalService {
             by,
             reason,
             Map.of("operation", id.toString()));
-    unchecked(() -> {
-      store.deny(id, by.name(), reason, told);
-      return id;
-    });
-    emitter.publish(told);
+    store.deny(id, by.name(), reason, told);
   }
 
   /** Expires overdue requests. Called every second. */
-  public void expire() throws SQLException {
-    store.expire(this::expired).forEach(emitter::publish);
+  public void expire() { store.expire(this::expired);
   }
 
   private DomainEvent expired(ApprovalStore.Expired expired) {
@@ -155,11 +141,11 @@ public final class DefaultApprovalService implements ApprovalService {
   }
 
   private Operation operation(UUID id) {
-    return unchecked(() -> reader.operation(id)).orElseThrow(() -> unknown(id));
+    return reader.operation(id).orElseThrow(() -> unknown(id));
   }
 
   private Asked asked(UUID id) {
-    return unchecked(() -> store.asked(id)).orElseThrow(() -> unknown(id));
+    return store.asked(id).orElseThrow(() -> unknown(id));
   }
 
   private static NotInInventoryException unknown(UUID id) {

@@ -1,8 +1,5 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unavailable;
-
-import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +10,6 @@ import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.Sha256;
-import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -21,10 +17,10 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requested operations, and reads their results. */
@@ -38,8 +34,13 @@ public final class DefaultOperationService implements OperationService {
   private final OperationStore store;
   private final OperationReader reader;
   private final EventEmitter emitter;
-  private final IdGenerator idGenerator;
-  private final Runnable wake;
+  private final Dispatcher dispatcher;
+
+  /** Dispatches pending operations if this instance is the leader. */
+  @FunctionalInterface
+  public interface Dispatcher {
+    void dispatchNow();
+  }
 
   /** Computes a decision as a dry run. */
   @FunctionalInterface
@@ -47,9 +48,7 @@ public final class DefaultOperationService implements OperationService {
     Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
   }
 
-  /**
-   * @param wake dispatches pending operations if this instance is the leader
-   */
+  
   public DefaultOperationService(
       Inventory inventory,
       OperationValidator check,
@@ -57,16 +56,14 @@ public final class DefaultOperationService implements OperationService {
       OperationStore store,
       OperationReader reader,
       EventEmitter emitter,
-      IdGenerator idGenerator,
-      Runnable wake) {
+      Dispatcher dispatcher) {
     this.inventory = inventory;
     this.check = check;
     this.preview = preview;
     this.store = store;
     this.reader = reader;
     this.emitter = emitter;
-    this.idGenerator = idGenerator;
-    this.wake = wake;
+    this.dispatcher = dispatcher;
   }
 
   @Override
@@ -76,54 +73,36 @@ public final class DefaultOperationService implements OperationService {
     return preview.decide(cluster, request, checked, by);
   }
 
-  /** Looks up the key first, because a repeated request may no longer be valid. */
   @Override
   public UUID submit(
       Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
-    return submit(request, by, responsible, idempotencyKey, connection -> {});
+    try {
+      return submit(request, new IdempotentRequest(by, idempotencyKey, digest(request)), responsible, null);
+    } catch (ControlDatabaseException failure) {
+      throw request.kind() == Operation.Kind.FAILOVER ? withManualProcedure(failure) : failure;
+    }
   }
 
-  /**
-   * @param beside runs in the same transaction; an exception rolls back both
-   */
-  UUID submit(
-      Request request,
-      Actor by,
-      Set<String> responsible,
-      @Nullable String idempotencyKey,
-      OperationStore.Beside beside) {
-    String digest = digest(request);
-    UUID before = before(request, by, idempotencyKey, digest);
-    if (before != null) {
-      return before;
+  /** Submits an operation of a workflow, on behalf of the user who started the workflow. */
+  public Submission submitFor(OperationParent parent, Request request, Actor by, Set<String> responsible) {
+    return Submission.of(() -> submit(request, new IdempotentRequest(by, null, digest(request)), responsible, parent));
+  }
+
+  private UUID submit(Request request, IdempotentRequest sender, Set<String> responsible, @Nullable OperationParent parent) {
+    // This comes first, because a repeated request may no longer be valid.
+    Optional<UUID> repeated = store.findRepeated(request, sender, parent);
+    if (repeated.isPresent()) {
+      return repeated.get();
     }
     Cluster cluster = cluster(request);
     Checked checked = check(request, cluster);
-    UUID id = idGenerator.next();
-    Risk risk = risk(request, cluster, checked, by);
-    List<DomainEvent> told = events(id, request, cluster, checked, by, risk);
-    UUID recorded =
-        record(
-            new OperationStore.Entry(
-                id,
-                cluster,
-                request.kind(),
-                checked.target().map(Node::id).orElse(null),
-                Optional.ofNullable(checked.successor()).map(Cluster::id).orElse(null),
-                request.lifts(),
-                checked.reason(),
-                by,
-                idempotencyKey,
-                digest,
-                responsible,
-                risk),
-            told,
-            beside);
-    if (recorded.equals(id)) {
-      told.forEach(emitter::publish);
-    }
-    wake.run();
-    return recorded;
+    UUID id = emitter.newId();
+    Risk risk = risk(request, cluster, checked, sender.by());
+    UUID stored = store.record(
+        new OperationStore.Entry(id, cluster, request, checked, sender, responsible, parent, risk),
+        events(id, request, cluster, checked, sender.by(), risk));
+    dispatcher.dispatchNow();
+    return stored;
   }
 
   /**
@@ -158,39 +137,19 @@ public final class DefaultOperationService implements OperationService {
     return ApprovalRule.needed(cluster.policy(), decision) ? Risk.of(decision) : null;
   }
 
-  private @Nullable UUID before(Request request, Actor by, @Nullable String key, String digest) {
-    try {
-      return key == null ? null : store.recorded(by, key, digest);
-    } catch (SQLException failure) {
-      throw notTaken(request.kind(), failure);
-    }
-  }
-
   @Override
   public Optional<Operation> operation(UUID id) {
-    try {
-      return reader.operation(id);
-    } catch (SQLException failure) {
-      throw unavailable(failure);
-    }
+    return reader.operation(id);
   }
 
   @Override
   public List<Operation> page(@Nullable UUID before, int limit) {
-    try {
-      return reader.before(before == null ? NEWEST : before, limit);
-    } catch (SQLException failure) {
-      throw unavailable(failure);
-    }
+    return reader.before(before == null ? NEWEST : before, limit);
   }
 
   @Override
   public List<Operation> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
-    try {
-      return reader.ofBefore(clusters, before == null ? NEWEST : before, limit);
-    } catch (SQLException failure) {
-      throw unavailable(failure);
-    }
+    return reader.ofBefore(clusters, before == null ? NEWEST : before, limit);
   }
 
   private Cluster cluster(Request request) {
@@ -200,21 +159,9 @@ public final class DefaultOperationService implements OperationService {
             () -> new NotInInventoryException("There is no cluster " + request.cluster() + "."));
   }
 
-  private UUID record(
-      OperationStore.Entry entry, List<DomainEvent> told, OperationStore.Beside beside) {
-    try {
-      return store.record(entry, told, beside);
-    } catch (SQLException failure) {
-      throw notTaken(entry.kind(), failure);
-    }
-  }
-
   /** A failover is urgent, so its error explains the manual procedure. */
-  private static ControlDatabaseException notTaken(Operation.Kind kind, SQLException failure) {
-    if (kind != Operation.Kind.FAILOVER) {
-      return unavailable(failure);
-    }
-    return new ControlDatabaseException(
+  private static ControlDatabaseException withManualProcedure(ControlDatabaseException failure) {
+return new ControlDatabaseException(
         "The control database is unavailable, so no failover can start. If you cannot"
             + " wait, make sure that the former primary is stopped, then promote a standby"
             + " manually with pg_promote() or, under Patroni, patronictl failover. Load"

@@ -1,10 +1,5 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.repository.ControlSql.unchecked;
-
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,20 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
-import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.domain.SwitchoverRules;
-import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -40,6 +30,7 @@ import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.domain.ScheduleDecision;
 import org.failoverdashboard.failover.domain.ScheduledFailback;
 import org.failoverdashboard.failover.internal.orders.ScheduledSwitchoverStore.Stored;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -58,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * the window. A rolled-back one cancels the entry.
  */
 public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
-  private static final Logger LOG = System.getLogger(DefaultSwitchoverScheduler.class.getName());
+  
   private static final Actor RULE = Actor.rule("appointment");
   private static final Actor HOME = Actor.rule("home");
 
@@ -71,18 +62,23 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private final Inventory inventory;
   private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
-  private final PreflightChecks preflightChecks;
+  private final OperationPreview preview;
   private final ManagerClient managerClient;
   private final Leadership leadership;
   private final DefaultOperationService orders;
   private final SwitchoverPermission switchoverPermission;
   private final ScheduledSwitchoverStore store;
   private final EventEmitter emitter;
-  private final IdGenerator idGenerator;
+  
   private final Time time;
 
-  /** Whether this instance has started the operation, even if the control database lost that. */
-  private final Predicate<UUID> begun;
+  private final StartedOperations started;
+
+  /** Knows the operations that this instance has started, even if the control database lost them. */
+  @FunctionalInterface
+  public interface StartedOperations {
+    boolean hasBegun(UUID operation);
+  }
 
   /** The operation of each submitted switchover, in case the control database loses it. */
   private final Map<UUID, UUID> kept = new HashMap<>();
@@ -104,43 +100,39 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       Inventory inventory,
       MonitoringService monitors,
       SnapshotFactory snapshotFactory,
-      PreflightChecks preflightChecks,
+      OperationPreview preview,
       ManagerClient managerClient,
       Leadership leadership,
       DefaultOperationService orders,
       SwitchoverPermission switchoverPermission,
       ScheduledSwitchoverStore store,
       EventEmitter emitter,
-      IdGenerator idGenerator,
+      
       Time time,
-      Predicate<UUID> begun) {
+      StartedOperations started) {
     this.inventory = inventory;
     this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
-    this.preflightChecks = preflightChecks;
+    this.preview = preview;
     this.managerClient = managerClient;
     this.leadership = leadership;
     this.orders = orders;
     this.switchoverPermission = switchoverPermission;
     this.store = store;
     this.emitter = emitter;
-    this.idGenerator = idGenerator;
+    
     this.time = time;
-    this.begun = begun;
+    this.started = started;
     this.lookedForHomecomings = time.nanoTime();
   }
 
   @Override
   public UUID schedule(
       Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
-    String digest = request.toString();
-    if (idempotencyKey != null) {
-      UUID before =
-          unchecked(() -> Optional.ofNullable(store.recorded(by, idempotencyKey, digest)))
-              .orElse(null);
-      if (before != null) {
-        return before;
-      }
+    IdempotentRequest sender = new IdempotentRequest(by, idempotencyKey, request.toString());
+    Optional<UUID> repeated = store.findRepeated(sender);
+    if (repeated.isPresent()) {
+      return repeated.get();
     }
     // A switchover to another cluster cannot be scheduled. Do not reveal that the cluster
     // exists.
@@ -158,7 +150,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
               + ".");
     }
     Cluster cluster = inventory.cluster(request.cluster()).orElseThrow();
-    UUID id = idGenerator.next();
+    UUID id = emitter.newId();
     String reason = ReasonValidator.required(request.reason());
     DomainEvent told =
         emitter.event(
@@ -171,23 +163,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 "target", request.target() == null ? "" : request.target(),
                 "begins_at", request.at().toString(),
                 "ends_at", request.at().plus(request.window()).toString()));
-    ScheduledSwitchoverStore.Entry entry =
-        new ScheduledSwitchoverStore.Entry(
-            id,
-            cluster,
-            Optional.ofNullable(request.target()).flatMap(cluster::node).map(Node::id).orElse(null),
-            reason,
-            by,
-            responsible,
-            request.at(),
-            request.at().plus(request.window()),
-            idempotencyKey,
-            digest);
-    UUID recorded = unchecked(() -> store.record(entry, told));
-    if (recorded.equals(id)) {
-      emitter.publish(told);
-    }
-    return recorded;
+    return store.record(new ScheduledSwitchoverStore.Entry(id, cluster, request, sender, responsible), told);
   }
 
   private void check(Request request) {
@@ -217,37 +193,21 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
             .orElseThrow(
                 () -> new NotInInventoryException("There is no scheduled switchover " + id + "."));
     String outcome = "canceled by " + by.name() + ": " + reason;
-    if (!unchecked(() -> cancel(scheduledSwitchover, by, reason, outcome))
+    if (!cancel(scheduledSwitchover, ScheduledSwitchover.State.TO_COME, by, reason, outcome)
         && find(id).filter(it -> it.state() == ScheduledSwitchover.State.KEPT).isPresent()) {
       throw new InventoryConflictException(
           "", "The switchover has already been submitted and cannot be canceled.");
     }
   }
 
-  /** Cancels the switchover, and returns whether it was pending. */
-  private boolean cancel(
-      ScheduledSwitchover scheduledSwitchover, Actor by, String reason, String outcome)
-      throws SQLException {
-    DomainEvent told = calledOff(scheduledSwitchover, by, reason);
-    boolean calledOff = store.cancel(scheduledSwitchover.id(), outcome, told);
-    if (calledOff) {
-      emitter.publish(told);
-    }
-    return calledOff;
+  /** Returns false unless the switchover was in the expected state. */
+  private boolean cancel(ScheduledSwitchover scheduled, ScheduledSwitchover.State expected, Actor by, String reason, String outcome) {
+    DomainEvent event = emitter.event(scheduled.cluster(), "cluster.switchover_called_off", by, reason,
+        Map.of("appointment", scheduled.id().toString(), "begins_at", scheduled.beginsAt().toString()));
+    return store.cancel(scheduled.id(), expected, outcome, event);
   }
 
-  private DomainEvent calledOff(ScheduledSwitchover scheduledSwitchover, Actor by, String reason) {
-    return emitter.event(
-        scheduledSwitchover.cluster(),
-        "cluster.switchover_called_off",
-        by,
-        reason,
-        Map.of(
-            "appointment", scheduledSwitchover.id().toString(),
-            "begins_at", scheduledSwitchover.beginsAt().toString()));
-  }
-
-  private void cancelRolledBack(ScheduledSwitchover scheduledSwitchover) throws SQLException {
+  private void cancelRolledBack(ScheduledSwitchover scheduledSwitchover)  {
     Operation operation =
         Optional.ofNullable(scheduledSwitchover.operation())
             .flatMap(orders::operation)
@@ -255,22 +215,19 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     // Patroni says in its own words how far it came.
     String why =
         (operation.term() == null ? "" : "it started and was rolled back: ") + operation.outcome();
-    DomainEvent told = calledOff(scheduledSwitchover, RULE, why);
-    if (store.undone(scheduledSwitchover.id(), why, told)) {
-      emitter.publish(told);
-    }
+    cancel(scheduledSwitchover, ScheduledSwitchover.State.KEPT, RULE, why, why);
   }
 
   @Override
   public Optional<ScheduledSwitchover> find(UUID id) {
-    return unchecked(() -> store.read(ScheduledSwitchoverStore.ONE, id)).stream()
+    return store.read(ScheduledSwitchoverStore.ONE, id).stream()
         .map(this::withObstacle)
         .findFirst();
   }
 
   @Override
   public List<ScheduledSwitchover> all() {
-    return unchecked(() -> store.read(ScheduledSwitchoverStore.ALL)).stream()
+    return store.read(ScheduledSwitchoverStore.ALL).stream()
         .map(this::withObstacle)
         .toList();
   }
@@ -279,15 +236,15 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    * Submits due switchovers and cancels impossible ones, on the leader instance. Called every
    * second.
    */
-  public void reconcile() throws SQLException {
+  public void reconcile()  {
     if (!leadership.leading()) {
       barred.clear();
       refusals.clear();
       return;
     }
     long now = time.nanoTime();
-    store.reopen().forEach((id, why) -> refusals.put(id, new Refusal(why, now)));
-    for (Stored undone : store.read(ScheduledSwitchoverStore.UNDONE)) {
+    store.reopen().forEach(reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
+    for (Stored undone : store.read(ScheduledSwitchoverStore.ROLLED_BACK)) {
       cancelRolledBack(undone.appointment());
     }
     List<Stored> open = store.read(ScheduledSwitchoverStore.OPEN);
@@ -307,8 +264,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 .orElse(null);
         // Scheduling connects to all servers, so skip it if the target is down.
         if (home != null && answers(seen, home.target())) {
-          scheduleFailback(home);
-        }
+          Submission.of(() -> schedule(home.request(), HOME, Set.of(), home.key()));
+}
       }
     }
   }
@@ -317,21 +274,10 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     return seen.observations().node(node.id()).flatMap(NodeObservations::current).isPresent();
   }
 
-  private void scheduleFailback(ScheduledFailback home) throws SQLException {
-    try {
-      schedule(home.request(), HOME, Set.of(), home.key());
-    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException not) {
-      // Another is scheduled, this one was canceled, or a switchover is blocked.
-      LOG.log(Level.DEBUG, not.getMessage());
-    } catch (ControlDatabaseException away) {
-      throw new SQLException(away.getMessage(), away);
-    }
-  }
-
-  private void reconcile(Stored each, long now) throws SQLException {
+  private void reconcile(Stored each, long now)  {
     ScheduledSwitchover scheduledSwitchover = each.appointment();
     UUID order = kept.get(scheduledSwitchover.id());
-    if (order != null && begun.test(order)) {
+    if (order != null && started.hasBegun(order)) {
       store.restoreSubmitted(scheduledSwitchover.id());
       return;
     }
@@ -344,7 +290,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         ScheduleDecision.of(
             each.window(), obstacleOrRefusal(each, now), bar, Duration.ofNanos(now - since));
     if (scheduleDecision.callOff() != null) {
-      cancel(scheduledSwitchover, RULE, scheduleDecision.callOff(), scheduleDecision.callOff());
+      cancel(scheduledSwitchover, ScheduledSwitchover.State.TO_COME, RULE, scheduleDecision.callOff(), scheduleDecision.callOff());
     }
     if (scheduleDecision.order()) {
       submit(each);
@@ -391,14 +337,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     }
     return monitors
         .cluster(each.cluster())
-        .map(seen ->
-            SwitchoverRules.decide(
-                snapshotFactory.snapshot(seen).ifLeading(),
-                each.target(),
-                preflightChecks.cached(each.cluster())))
-        .map(decision -> decision.outcome() == DecisionOutcome.SWITCH_OVER ? "" : decision.reason())
-        .filter(why -> !why.isEmpty())
-        .orElse(null);
+        .flatMap(observed -> preview.obstacle(observed, Operation.Kind.SWITCHOVER, each.target()))
+.orElse(null);
   }
 
   /** Adds the current obstacle. */
@@ -411,30 +351,14 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     return scheduledSwitchover.blocked(bar == null ? obstacle(each) : bar);
   }
 
-  private void submit(Stored each) throws SQLException {
-    ScheduledSwitchover scheduledSwitchover = each.appointment();
-    Request request =
-        new Request(
-            scheduledSwitchover.cluster(),
-            scheduledSwitchover.target(),
-            scheduledSwitchover.beginsAt(),
-            Duration.between(scheduledSwitchover.beginsAt(), scheduledSwitchover.endsAt()),
-            scheduledSwitchover.reason());
-    try {
-      UUID order =
-          orders.submit(
-              request.order(),
-              scheduledSwitchover.orderedBy(),
-              each.responsible(),
-              each.key(),
-              connection ->
-                  ScheduledSwitchoverStore.markSubmitted(connection, scheduledSwitchover.id()));
-      kept.put(scheduledSwitchover.id(), order);
-    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
-      // Another operation is running. Retry within the window.
-      LOG.log(Level.DEBUG, later.getMessage());
-    } catch (ControlDatabaseException away) {
-      throw new SQLException(away.getMessage(), away);
+  private void submit(Stored stored) {
+    ScheduledSwitchover scheduled = stored.appointment();
+    UUID operation = orders.submitFor(
+        new OperationParent(OperationParent.Type.SCHEDULE, scheduled.id(), stored.attempt() + 1),
+        new OperationService.Request(scheduled.cluster(), Operation.Kind.SWITCHOVER, scheduled.target(), List.of(), scheduled.reason()),
+        scheduled.orderedBy(), stored.responsible()).id();
+    if (operation != null) {
+      kept.put(scheduled.id(), operation);
     }
   }
 }

@@ -1,11 +1,16 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
@@ -15,58 +20,63 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * operation was requested since, and for region drills, which fail back as a whole.
  */
 public final class DrillSwitchback {
-  /** The reverse operation's digest is "back-of-" plus the drill's id. */
-  private static final String SEND_BACK =
-      LeaseGuardedStatements.HELD
-          + """
-          insert into operation (id, cluster_id, kind, target, reason, ordered_kind, ordered_by,
-                                 expires_at, request_digest, lifts)
-          select ?, there.cluster_id, 'DRILL', failover.old_primary,
-                 left('back after the drill: ' || there.reason, 2000),
-                 there.ordered_kind, there.ordered_by, clock_timestamp() + interval '60 s',
-                 'back-of-' || there.id, there.lifts
-          from held, operation there join failover on failover.id = there.id
-          where there.kind = 'DRILL' and there.request_digest not like 'back-of-%'
-            and failover.state = 'COMPLETED'
-            and failover.rejoined_at > clock_timestamp() - interval '3 min'
-            and failover.old_primary::text <> all (?)
-            and failover.rejoined_at < failover.ended_at + interval '10 min'
-            and not exists (select from region_move
-                            where region_move.drill and region_move.ordered_by = there.ordered_by
-                              and there.idempotency_key like 'move ' || region_move.id || ' %')
-            and not exists (select from operation later
-                            where later.cluster_id = there.cluster_id
-                              and later.ordered_at > there.ordered_at)
-            and not exists (select from failover later
-                            where later.cluster_id = there.cluster_id
-                              and later.term > failover.term)
-          limit 1
-          """;
+  static final String IS_LATEST =
+      """
+      not exists (select from operation later
+                  where later.cluster_id = drill.cluster_id and later.ordered_at > drill.ordered_at)
+      """;
 
-  private final LeaseGuardedStatements statements;
+  private static final String DUE =
+      """
+      select drill.*, cluster.name as cluster, node.name as former_primary
+      from operation drill join failover on failover.id = drill.id
+        join cluster on cluster.id = drill.cluster_id
+        join node on node.id = failover.old_primary
+      where drill.kind = 'DRILL' and drill.parent_id is null and failover.state = 'COMPLETED'
+        and failover.rejoined_at > clock_timestamp() - interval '3 min'
+        and failover.rejoined_at < failover.ended_at + interval '10 min'
+        and node.id::text <> all (?)
+        and exists (select from lease
+                    where name = ? and token = ? and expires_at > clock_timestamp())
+        and not exists (select from failover later
+                        where later.cluster_id = drill.cluster_id and later.term > failover.term)
+        and\s""" + IS_LATEST;
+
+  private record Switchback(UUID drill, OperationService.Request request, Actor by, Set<String> responsible) {}
+
+  private final AuditedDatabase database;
+  private final DefaultOperationService operations;
   private final Leadership leadership;
-  private final IdGenerator idGenerator;
 
-  public DrillSwitchback(
-      LeaseGuardedStatements statements, Leadership leadership, IdGenerator idGenerator) {
-    this.statements = statements;
+  public DrillSwitchback(AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
+    this.database = database;
+    this.operations = operations;
     this.leadership = leadership;
-    this.idGenerator = idGenerator;
   }
 
   /**
-   * Submits at most one switchover back. Called every second.
+   * Submits the switchovers that are due. Called every second, which retries a rejected one.
    *
    * @param preparing the nodes whose logical slots are still being copied
    */
-  public void submitDue(Set<NodeId> preparing) throws FailoverLogException {
-    if (leadership.leading()) {
-      UUID back = idGenerator.next();
-      statements.update(
-          SEND_BACK,
-          leadership.token(),
-          back,
-          preparing.stream().map(node -> node.value().toString()).toArray(String[]::new));
+  public void submitDue(Set<NodeId> preparing) {
+    if (!leadership.leading()) {
+      return;
     }
+    String[] skipped = preparing.stream().map(node -> node.value().toString()).toArray(String[]::new);
+    for (Switchback due : database.list(DUE, DrillSwitchback::read, skipped, LeaderLease.NAME, leadership.token())) {
+      OperationParent parent = new OperationParent(OperationParent.Type.DRILL, due.drill(), 1);
+      operations.submitFor(parent, due.request(), due.by(), due.responsible());
+    }
+  }
+
+  private static Switchback read(ResultSet row) throws SQLException {
+    return new Switchback(
+        row.getObject("id", UUID.class),
+        new OperationService.Request(row.getString("cluster"), Operation.Kind.DRILL, row.getString("former_primary"),
+            List.of((String[]) row.getArray("lifts").getArray()),
+            Submission.reason("back after the drill", row.getString("reason"))),
+        new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
+        Set.of((String[]) row.getArray("responsible").getArray()));
   }
 }

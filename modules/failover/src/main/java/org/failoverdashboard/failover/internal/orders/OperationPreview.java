@@ -1,7 +1,10 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -19,6 +22,7 @@ import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.orders.OperationValidator.Checked;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -27,6 +31,7 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the decision for an operation as a dry run. */
 public final class OperationPreview implements DefaultOperationService.Preview {
@@ -55,30 +60,14 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     if (successor != null) {
       return ClusterSwitchoverRules.decide(
           snapshot,
-          managerStatus(managerClient, cluster),
-          new Side(seen(successor).observations(), managerStatus(managerClient, successor)));
+          managerStatus( cluster),
+          new Side(seen(successor).observations(), managerStatus( successor)));
     }
-    if (managerClient.manages(cluster.id())) {
-      switch (request.kind()) {
-        case SWITCHOVER -> {
-          return PatroniRules.decide(
-              snapshot, DecisionOutcome.SWITCH_OVER, target, managerStatus(managerClient, cluster));
-        }
-        case FAILOVER -> {
-          return PatroniRules.decide(
-              snapshot, DecisionOutcome.FAIL_OVER, target, managerStatus(managerClient, cluster));
-        }
-        case DRILL -> {
-          return PatroniRules.drill(snapshot, managerClient.manager(cluster.id()));
-        }
-        case ADOPT, COMMIT_ALONE -> {}
-      }
+    if (request.kind() == Operation.Kind.FAILOVER && managerClient.manages(cluster.id())) {
+      return PatroniRules.decide(snapshot, DecisionOutcome.FAIL_OVER, target, managerStatus(cluster));
     }
     return switch (request.kind()) {
-      case SWITCHOVER ->
-          SwitchoverRules.decide(snapshot, target, readiness(seen, request), request.lifts());
-      case DRILL ->
-          SwitchoverRules.drill(snapshot, target, readiness(seen, request), request.lifts());
+      case SWITCHOVER, DRILL -> switchover(snapshot, request.kind(), target, request.lifts(), () -> readiness(seen, request));
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
           ReadinessRules.permitted(
@@ -92,6 +81,47 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     };
   }
 
+  /** Decides on a switchover or drill from the cached readiness, with these regions closed. */
+  public Decision forecast(ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target, Set<String> closed) {
+    return switchover(snapshot(observed, closed), kind, target, List.of(), () -> cachedReadiness(observed));
+  }
+
+  /** Predicts the automatic failover of a lost primary, with these regions closed. */
+  public Decision forecastFailover(ClusterObserved observed, Set<String> closed) {
+    return ReadinessRules.predict(snapshot(observed, closed), cachedReadiness(observed));
+  }
+
+  /**
+   * Returns why a workflow's switchover or drill would be refused now. It contacts no server, so
+   * Patroni may still refuse.
+   */
+  public Optional<String> obstacle(ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target) {
+    Decision decision = kind == Operation.Kind.DRILL
+        ? forecast(observed, kind, target, snapshotFactory.closed())
+        : SwitchoverRules.decide(snapshotFactory.snapshot(observed).ifLeading(), target, cachedReadiness(observed));
+    return decision.outcome() == DecisionOutcome.SWITCH_OVER ? Optional.empty() : Optional.of(decision.reason());
+  }
+
+  private Decision switchover(DecisionSnapshot snapshot, Operation.Kind kind, @Nullable NodeId target, List<String> overrides, Supplier<Readiness> readiness) {
+    Cluster cluster = snapshot.observations().cluster();
+    if (managerClient.manages(cluster.id())) {
+      return kind == Operation.Kind.DRILL
+          ? PatroniRules.drill(snapshot, managerClient.manager(cluster.id()))
+          : PatroniRules.decide(snapshot, DecisionOutcome.SWITCH_OVER, target, managerStatus(cluster));
+    }
+    return kind == Operation.Kind.DRILL
+        ? SwitchoverRules.drill(snapshot, target, readiness.get(), overrides)
+        : SwitchoverRules.decide(snapshot, target, readiness.get(), overrides);
+  }
+
+  private DecisionSnapshot snapshot(ClusterObserved observed, Set<String> closed) {
+    return snapshotFactory.snapshot(observed).ifLeading().withClosedRegions(closed);
+  }
+
+  private Readiness cachedReadiness(ClusterObserved observed) {
+    return preflightChecks.cached(observed.observations().cluster().id());
+  }
+
   private ClusterObserved seen(Cluster cluster) {
     return monitors
         .cluster(cluster.id())
@@ -99,7 +129,7 @@ public final class OperationPreview implements DefaultOperationService.Preview {
             new NotInInventoryException("Cluster " + cluster.name() + " is not monitored yet."));
   }
 
-  public static ManagerStatus managerStatus(ManagerClient managerClient, Cluster cluster) {
+  private ManagerStatus managerStatus(Cluster cluster) {
     try {
       return managerClient.status(cluster);
     } catch (InterruptedException stopping) {
@@ -117,7 +147,7 @@ public final class OperationPreview implements DefaultOperationService.Preview {
       };
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      return preflightChecks.cached(seen.observations().cluster().id());
+      return cachedReadiness(seen);
     }
   }
 }

@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.jspecify.annotations.Nullable;
 
 /** Reads operations with their results. A started operation shares its id with its failover. */
 public final class OperationReader {
-  private static final String SELECT =
+  /** The only definition of an operation's state. Workflows join it to await their operations. */
+  public static final String SELECT =
       """
       select operation.id, cluster.name as cluster, operation.kind, lifts, operation.reason,
              ordered_kind, ordered_by, ordered_at, expires_at,
@@ -38,7 +39,8 @@ public final class OperationReader {
                   when operation.approval_until is not null and operation.answer is null
                     then 'AWAITS_APPROVAL'
                   else 'WAITING' end as state,
-             approval_until, bytes_at_risk, loss, answered_by, answered_at, answer_reason
+             approval_until, bytes_at_risk, loss, answered_by, answered_at, answer_reason,
+             coalesce(failover.started_at, handed_over_at) as started_at, lost
       from operation
         join cluster on cluster.id = operation.cluster_id
         left join failover on failover.id = operation.id
@@ -78,28 +80,28 @@ public final class OperationReader {
       order by started_at, step, node.name
       """;
 
-  private final DataSource database;
+  private final AuditedDatabase database;
 
-  public OperationReader(DataSource database) {
+  public OperationReader(AuditedDatabase database) {
     this.database = database;
   }
 
-  public Optional<Operation> operation(UUID id) throws SQLException {
+  public Optional<Operation> operation(UUID id) {
     return read(SELECT + "where operation.id = ?", id).stream().findFirst();
   }
 
   /** Those that wait for a second person, the longest first. */
-  List<Operation> awaitingApproval() throws SQLException {
+  List<Operation> awaitingApproval() {
     return read(SELECT + "where " + ApprovalStore.UNANSWERED + " order by operation.id");
   }
 
   /** The newest first; ids are in the order of their making. */
-  List<Operation> before(UUID id, int limit) throws SQLException {
+  List<Operation> before(UUID id, int limit) {
     return read(SELECT + "where operation.id < ? order by operation.id desc limit ?", id, limit);
   }
 
   /** Likewise, of these clusters alone. */
-  List<Operation> ofBefore(Set<String> clusters, UUID id, int limit) throws SQLException {
+  List<Operation> ofBefore(Set<String> clusters, UUID id, int limit) {
     return read(
         SELECT
             + "where cluster.name = any(?::text[]) and operation.id < ?"
@@ -109,14 +111,9 @@ public final class OperationReader {
         limit);
   }
 
-  private List<Operation> read(String sql, Object... parameters) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return Sql.list(
-          connection,
-          sql,
-          row -> operation(row, steps(connection, row.getObject("id", UUID.class))),
-          parameters);
-    }
+  private List<Operation> read(String sql, Object... parameters) {
+    return database.call(connection -> Sql.list(connection, sql,
+          row -> operation(row, steps(connection, row.getObject("id", UUID.class))), parameters));
   }
 
   private static List<Operation.Step> steps(Connection connection, UUID id) throws SQLException {

@@ -36,6 +36,7 @@ import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
+import org.failoverdashboard.failover.internal.orders.OperationPreview;
 import org.failoverdashboard.failover.internal.orders.OperationReader;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OperationValidator;
@@ -126,7 +127,7 @@ abstract class MovedClusters extends ThreeClusters {
    * @param turn of the cluster, from 1 on
    */
   Operation.Kind kind(UUID move, int turn) throws SQLException {
-    return new OperationReader(database).operation(operation(move, turn)).orElseThrow().kind();
+    return new OperationReader(audited).operation(operation(move, turn)).orElseThrow().kind();
   }
 
   UUID operation(UUID move, int turn) throws SQLException {
@@ -223,31 +224,26 @@ abstract class MovedClusters extends ThreeClusters {
             (_, _, _, _) -> {
               throw new AssertionError("no second person has to agree");
             },
-            new OperationStore(database, (_, _) -> {}),
-            new OperationReader(database),
-            emitter,
-            ids,
-            () -> {});
+            new OperationStore(audited),
+            new OperationReader(audited),
+            emitter, () -> {});
+ManagerClient manager = new Away();
+OperationPreview preview = new OperationPreview(watching, snapshotFactory, PreflightChecks.NONE, manager);
     moves =
         new DefaultRegionMoveService(
             inventory,
             watching,
             snapshotFactory,
-            PreflightChecks.NONE,
-            new Away(),
-            store,
-            emitter,
-            ids);
+            preview, manager, store, emitter);
     schedule =
         new RegionMoveExecutor(
             moves,
-            store, operations,
+            store, operations, preview,
             inventory,
             watching,
             snapshotFactory,
             PreflightChecks.NONE,
-            _ -> false,
-            watching);
+            Set::of, watching);
   }
 
   private ClusterObserved seen(int number) {

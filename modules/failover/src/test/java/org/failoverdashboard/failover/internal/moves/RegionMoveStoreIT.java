@@ -18,6 +18,7 @@ import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Entry;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -220,8 +221,8 @@ class RegionMoveStoreIT extends ThreeClusters {
     UUID id = record(entry(Kind.EVACUATE, "key"));
 
     assertThat(record(entry(Kind.EVACUATE, "key"))).isEqualTo(id);
-    assertThat(store.recorded(ANN, "key", "EVACUATE")).isEqualTo(id);
-    assertThatThrownBy(() -> store.recorded(ANN, "key", "another"))
+    assertThat(store.findRepeated(new IdempotentRequest(ANN, "key", "EVACUATE"))).contains(id);
+    assertThatThrownBy(() -> store.findRepeated(new IdempotentRequest(ANN, "key", "another")))
         .isInstanceOf(InventoryConflictException.class);
   }
 
@@ -242,23 +243,20 @@ class RegionMoveStoreIT extends ThreeClusters {
         "eu",
         List.of("eu"),
         "new racks",
-        ANN,
-        Set.of("ann"),
-        key,
-        kind.name(),
+        new IdempotentRequest(ANN, key, kind.name()), Set.of("ann"), null,
         homes);
   }
 
-  /** Its switchover is ordered under the key of its attempt. */
+  /** Stores the switchover of the cluster's current attempt. */
   private void order(UUID move, int number, String endedAs) throws SQLException {
     Stored stored = move(move);
     execute(
         "insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at,"
-            + " request_digest, idempotency_key, ended_as, ended_at, outcome) values ("
+            + " request_digest, parent_type, parent_id, attempt, needs_link, ended_as, ended_at, outcome) values ("
             + "'%s', '%s', 'SWITCHOVER', 'r', 'person', 'ann', clock_timestamp() + interval '1 min',"
                 .formatted(UUID.randomUUID(), cluster(number).value())
-            + " 'd', '%s', %s, case when %s is null then null else clock_timestamp() end,"
-                .formatted(stored.key(stored.rows().get(number - 1)), endedAs, endedAs)
+            + " 'd', 'MOVE', '%s', %d, false, %s, case when %s is null then null else clock_timestamp() end,"
+                .formatted(move, stored.rows().get(number - 1).attempt(), endedAs, endedAs)
             + " 'it is paused')");
   }
 

@@ -1,12 +1,17 @@
 package org.failoverdashboard.failover.internal.moves;
 
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.AfterAll;
@@ -22,14 +27,17 @@ abstract class ThreeClusters {
   static final Actor ANN = Actor.person("ann");
 
   PGSimpleDataSource database;
-  RegionMoveStore store;
+  AuditedDatabase audited;
+RegionMoveStore store;
   private ControlPostgres control;
 
   @BeforeAll
   void start(@TempDir Path directory) {
     control = new ControlPostgres(directory);
     database = control.dataSource();
-    store = new RegionMoveStore(database, (_, _) -> {});
+    SystemTime time = new SystemTime();
+    audited = new AuditedDatabase(database, (_, _) -> {}, new EventEmitter(_ -> {}, new UuidV7(time, new SecureRandom()), time));
+    store = new RegionMoveStore(audited);
   }
 
   @AfterAll

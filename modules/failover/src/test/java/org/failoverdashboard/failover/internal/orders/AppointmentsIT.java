@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
@@ -35,6 +36,7 @@ import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
+import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.fixtures.ReadyDatabase;
@@ -51,6 +53,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,49 +71,49 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   @Test
   void submitsOnceWithinTheWindow() throws SQLException {
-    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(database, history);
+    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(audited());
     UUID early = appointment(store, 10, 20);
     assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.AHEAD);
-    assertThatThrownBy(() -> keep(early)).isInstanceOf(InventoryConflictException.class);
+    assertThat(keep(early)).isNull();
 
     control.execute("update appointment set begins_at = clock_timestamp() - interval '1 s'");
     assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.OPEN);
-    UUID order = keep(early);
+    UUID order = Objects.requireNonNull(keep(early));
 
     assertThat(keep(early)).as("by another leader, who saw it open").isEqualTo(order);
     assertThat(store.read(ScheduledSwitchoverStore.OPEN)).isEmpty();
     assertThat(store.read(ScheduledSwitchoverStore.ONE, early).getFirst().appointment().operation())
         .isEqualTo(order);
-    assertThat(store.cancel(early, "too late", told())).isFalse();
+    assertThat(store.cancel(early, ScheduledSwitchover.State.TO_COME, "too late", told())).isFalse();
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
 
     UUID late = appointment(store, -10, 0);
     assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.OVER);
-    assertThatThrownBy(() -> keep(late)).isInstanceOf(InventoryConflictException.class);
+    assertThat(keep(late)).isNull();
     assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(order);
   }
 
   @Test
   void staleReadDoesNotSubmitACanceledSwitchover() throws SQLException {
-    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(database, history);
+    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(audited());
     UUID id = appointment(store, -1, 20);
     assertThatThrownBy(() -> appointment(store, 30, 40))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("is already scheduled");
 
-    assertThat(store.cancel(id, "no kernel yet", told())).isTrue();
+    assertThat(store.cancel(id, ScheduledSwitchover.State.TO_COME, "no kernel yet", told())).isTrue();
 
-    assertThatThrownBy(() -> keep(id)).isInstanceOf(InventoryConflictException.class);
+    assertThat(keep(id)).isNull();
     assertThat(orders().page(null, 10)).isEmpty();
   }
 
   @Test
   void clientKeyDoesNotPreemptAScheduledSwitchover() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     orders().submit(switchover("heir", "a new kernel"), ADMIN, "appointment " + id);
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
     assertThat(scheduler.find(id).orElseThrow().operation()).isNull();
@@ -137,7 +140,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void retriesARefusalWithinTheWindow() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     lease.renew();
@@ -167,7 +170,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
       throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     begun.add(repository().pendingOperations().getFirst().id());
     control.execute(
@@ -183,7 +186,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     repository()
         .recordResult(
@@ -201,7 +204,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void cancelsAfterARollback() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     lease.renew();
     FailoverClaim claim = claim(repository().pendingOperations().getFirst().id());
@@ -226,7 +229,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void retriesAnExpiredOperationUntilTheWindowEnds() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     String expire = "update operation set expires_at = clock_timestamp() - interval '11 s'";
     control.execute(expire);
@@ -249,7 +252,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void cancelsWhenTheRequesterLosesPermission() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
-    UUID id = appointment(new ScheduledSwitchoverStore(database, history), -1, 20);
+    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
     String why = "admin scheduled it, but no longer has permission to switch over orders";
 
     scheduler.reconcile();
@@ -339,26 +342,11 @@ class AppointmentsIT extends LeaderClusterFixture {
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
     FakeLeaderInstance nobody = () -> watched;
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-    return new DefaultSwitchoverScheduler(
-        new FixedInventory(known()),
-        nobody,
-        new SnapshotFactory(
-            nobody,
-            new ReadyDatabase(),
-            lease,
-            new JdbcVoteStore(database, "here"),
-            new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time),
-            time),
-        PreflightChecks.NONE,
-        ManagerClient.NONE,
-        lease,
-        orders(),
-        switchoverPermission,
-        new ScheduledSwitchoverStore(database, history),
-        emitter,
-        ids,
-        this.time,
-        begun::contains);
+    SnapshotFactory snapshots = new SnapshotFactory(nobody, new ReadyDatabase(), lease, new JdbcVoteStore(database, "here"),
+            new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time), time);
+    return new DefaultSwitchoverScheduler(new FixedInventory(known()), nobody, snapshots,
+        new OperationPreview(nobody, snapshots, PreflightChecks.NONE, ManagerClient.NONE), ManagerClient.NONE, lease, orders(),
+        switchoverPermission, new ScheduledSwitchoverStore(audited()), emitter, this.time, begun::contains);
   }
 
   /**
@@ -370,15 +358,8 @@ class AppointmentsIT extends LeaderClusterFixture {
         new ScheduledSwitchoverStore.Entry(
             new UuidV7(new SystemTime(), new SecureRandom()).next(),
             known(),
-            heir.id(),
-            "a new kernel",
-            ADMIN,
-            Set.of("admin"),
-            now.plus(Duration.ofMinutes(from)),
-            now.plus(Duration.ofMinutes(to)),
-            null,
-            "digest"),
-        told());
+            new SwitchoverScheduler.Request("orders", "heir", now.plus(Duration.ofMinutes(from)), Duration.ofMinutes(to - from), "a new kernel"),
+    new IdempotentRequest(ADMIN, null, "digest"), Set.of("admin")), told());
   }
 
   private static DomainEvent told() {
@@ -387,13 +368,7 @@ class AppointmentsIT extends LeaderClusterFixture {
         .event("orders", "test.told", ADMIN, "why", Map.of());
   }
 
-  private UUID keep(UUID appointment) {
-    return orders()
-        .submit(
-            switchover("heir", "a new kernel"),
-            ADMIN,
-            Set.of("admin"),
-            "appointment " + appointment,
-            connection -> ScheduledSwitchoverStore.markSubmitted(connection, appointment));
+  private @Nullable UUID keep(UUID appointment) {
+    return orders().submitFor(new OperationParent(OperationParent.Type.SCHEDULE, appointment, 1), switchover("heir", "a new kernel"), ADMIN, Set.of("admin")).id();
   }
 }

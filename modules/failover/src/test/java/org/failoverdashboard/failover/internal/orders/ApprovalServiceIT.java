@@ -29,6 +29,7 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.OneCluster;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.failoverdashboard.fixtures.FixedInventory;
@@ -251,27 +252,21 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   private DefaultApprovalService approvals() {
-    SystemTime time = new SystemTime();
-    return new DefaultApprovalService(
-        orders(),
-        new OperationReader(database),
-        new ApprovalStore(database, history),
-        new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time),
-        () -> {});
+    return new DefaultApprovalService(orders(), new OperationReader(audited()), new ApprovalStore(audited()), emitter(), () -> {});
   }
 
   private DefaultOperationService orders() {
+    return new DefaultOperationService(new FixedInventory(ORDERS), new OperationValidator(Set.of("cool-down")),
+        (cluster, request, checked, by) -> decision(), new OperationStore(audited()), new OperationReader(audited()), emitter(), () -> {});
+  }
+
+  private AuditedDatabase audited() {
+    return new AuditedDatabase(database, history, emitter());
+  }
+
+  private EventEmitter emitter() {
     SystemTime time = new SystemTime();
-    UuidV7 ids = new UuidV7(time, new SecureRandom());
-    return new DefaultOperationService(
-        new FixedInventory(ORDERS),
-        new OperationValidator(Set.of("cool-down")),
-        (cluster, request, checked, by) -> decision(),
-        new OperationStore(database, history),
-        new OperationReader(database),
-        new EventEmitter(events::add, ids, time),
-        ids,
-        () -> {});
+    return new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time);
   }
 
   private Decision decision() {

@@ -2,21 +2,21 @@ package org.failoverdashboard.failover.internal.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
-import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +98,21 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     assertThat(repository().pendingOperations()).hasSize(1);
   }
 
+  @Test
+  void skipsClustersOfARegionDrill() throws SQLException, FailoverLogException {
+    OperationParent move = new OperationParent(OperationParent.Type.MOVE, regionDrill(), 1);
+    Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
+    complete(claim(Objects.requireNonNull(orders().submitFor(move, request, ADMIN, Set.of()).id())));
+    control.execute("update failover set rejoined_at = clock_timestamp()");
+
+    drills().submitDue(Set.of());
+    assertThat(repository().pendingOperations()).isEmpty();
+
+    control.execute("update operation set parent_type = null, parent_id = null, attempt = null");
+    drills().submitDue(Set.of());
+    assertThat(repository().pendingOperations()).as("without its parent").hasSize(1);
+  }
+
   private UUID regionDrill() throws SQLException {
     UUID move = UUID.randomUUID();
     Sql.update(database, """
@@ -121,9 +136,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   private DrillSwitchback drills() {
-    return new DrillSwitchback(
-        new LeaseGuardedStatements(database, lease.holder()),
-        lease,
-        new UuidV7(new SystemTime(), new SecureRandom()));
+    Cluster afterDrill = new Cluster(new ClusterId(CLUSTER), "orders", Policy.FASTEST, List.of(old, heir), 1, heir.id(), false, 0);
+    return new DrillSwitchback(audited(), orders(afterDrill), lease);
   }
 }

@@ -367,6 +367,23 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
+  void rollingRestartAdmitsItsOwnSwitchoverOnceUntilItIsCanceled() throws SQLException {
+    UUID job = rollingRestart();
+    UUID first = submitFor(job, 1).id();
+    assertThat(first).isNotNull();
+    control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'",
+        "update maintenance_job set state = 'CANCELING'");
+
+    assertThat(submitFor(job, 1).id()).isEqualTo(first);
+    assertThat(submitFor(job, 2).rejection()).contains("paused or canceled");
+    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(first);
+  }
+
+  private Submission submitFor(UUID job, int attempt) {
+    return orders().submitFor(new OperationParent(OperationParent.Type.JOB, job, attempt), switchover("heir", "maintenance"), ADMIN, Set.of());
+  }
+
+  @Test
   void sameKeyReturnsTheSameOperation() {
     UUID first = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");
     UUID again = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");

@@ -11,10 +11,12 @@ import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.internal.orders.OperationParent;
+import org.failoverdashboard.failover.internal.orders.Submission;
 import org.junit.jupiter.api.Test;
 
-/** A client's idempotency key has no effect on a move, whatever it looks like. */
-class RegionMoveKeysIT extends MovedClusters {
+/** Only a running move submits its operations. A client's idempotency key has no effect on it. */
+class RegionMoveAdmissionIT extends MovedClusters {
   @Test
   void clientKeyDoesNotPreemptASwitchover() throws SQLException {
     UUID move = begin(Kind.EVACUATE);
@@ -47,5 +49,30 @@ class RegionMoveKeysIT extends MovedClusters {
     schedule.reconcile();
 
     assertThat(store.closed()).containsExactly("ap");
+  }
+
+  @Test
+  void pausedMoveRejectsASwitchoverFromAnEarlierRead() {
+    UUID move = begin(Kind.EVACUATE);
+    moves.setPaused(move, true, ANN);
+
+    Submission submission = operations.submitFor(new OperationParent(OperationParent.Type.MOVE, move, 1),
+        new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "racks"), ANN, Set.of());
+
+    assertThat(submission.rejection()).contains("paused or canceled");
+    assertThat(operations.page(null, 10)).isEmpty();
+  }
+
+  @Test
+  void formerLeaderDoesNotFailBackALaterEvacuation() throws SQLException {
+    UUID drill = moves.begin(new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true), ANN, Set.of("ann"), null);
+    RegionMoveStore.Stored staleRead = move(drill);
+    moves.failBack(staleRead);
+    assertThat(store.closed()).isEmpty();
+    begin(Kind.EVACUATE);
+
+    moves.failBack(staleRead);
+
+    assertThat(store.closed()).containsExactly("eu");
   }
 }
