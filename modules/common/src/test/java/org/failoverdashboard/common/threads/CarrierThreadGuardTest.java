@@ -6,7 +6,9 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import jdk.management.VirtualThreadSchedulerMXBean;
-import org.failoverdashboard.common.time.PeriodicLoop;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.time.SystemTime;
 import org.junit.jupiter.api.Test;
 
@@ -26,10 +28,12 @@ final class CarrierThreadGuardTest {
   void runsVirtualThreadsWhileClassInitializationPinsAllCarriers() throws Exception {
     var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     int carriers = scheduler.getParallelism();
-    PeriodicLoop guard =
-        new PeriodicLoop(
-            "guard", CarrierThreadGuard.INTERVAL, new CarrierThreadGuard(), new SystemTime());
-    Thread guardThread = Thread.ofPlatform().unstarted(guard);
+    PeriodicTask task =
+        new PeriodicTask("guard", CarrierThreadGuard.INTERVAL, new CarrierThreadGuard()::run);
+    AtomicBoolean enabled = new AtomicBoolean();
+    Thread guardThread =
+        new PeriodicTaskRunner(task.when(enabled::get), new SystemTime())
+            .startLoop(Thread.ofPlatform().factory());
     try {
       for (int i = 0; i < 20 * carriers; i++) {
         Thread.startVirtualThread(() -> BlockedClass.use());
@@ -37,7 +41,7 @@ final class CarrierThreadGuardTest {
       Thread probe = Thread.startVirtualThread(() -> {});
       assertThat(probe.join(Duration.ofMillis(300))).as("without the guard").isFalse();
 
-      guardThread.start();
+      enabled.set(true);
 
       assertThat(probe.join(Duration.ofMinutes(1))).as("with the guard").isTrue();
     } finally {

@@ -1,0 +1,177 @@
+package org.failoverdashboard.common.tasks;
+
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.postgres.ConnectionScope;
+import org.failoverdashboard.common.time.Time;
+
+/**
+ * Runs one {@link PeriodicTask}, with or without a container, and logs its failures and recoveries.
+ * A successful run takes no lock, so that a task can run while other threads are deadlocked.
+ */
+public final class PeriodicTaskRunner {
+  /**
+   * SQLSTATE prefixes that concern the whole database rather than one statement: connection,
+   * read-only, authentication, missing database, resources, shutdown and I/O.
+   */
+  private static final Set<String> OUTAGES = Set.of("08", "25006", "28", "3D", "53", "57P", "58");
+
+  final PeriodicTask task;
+  final List<StepStatus> statuses;
+  private final RateLimitedErrorLog.Sink log;
+  private final RateLimitedErrorLog errors;
+  private final Time time;
+
+  /** 0 while idle, 1 during a run, and more if another run has become due meanwhile. */
+  private final AtomicInteger dueRuns = new AtomicInteger();
+
+  private volatile int firstStep;
+  private volatile boolean stopped;
+
+  public PeriodicTaskRunner(PeriodicTask task, Time time) {
+    this(task, System.getLogger(PeriodicTaskRunner.class.getName())::log, time);
+  }
+
+  PeriodicTaskRunner(PeriodicTask task, RateLimitedErrorLog.Sink log, Time time) {
+    this.task = task;
+    this.statuses = task.steps.stream().map(StepStatus::new).toList();
+    this.log = log;
+    this.errors = new RateLimitedErrorLog(log, time);
+    this.time = time;
+  }
+
+  /**
+   * Repeats the task on a new thread until that thread is interrupted. Runs start at multiples of
+   * the interval, so that all loops share one CPU wake-up. Missed runs are skipped.
+   */
+  public Thread startLoop(ThreadFactory threads) {
+    Thread thread = threads.newThread(this::loop);
+    thread.setName(task.name);
+    thread.start();
+    return thread;
+  }
+
+  private void loop() {
+    if (task.runsAtStartup) {
+      runOnce();
+    }
+    try {
+      while (!Thread.currentThread().isInterrupted()) {
+        time.sleep(
+            task.interval.minusNanos(Math.floorMod(time.nanoTime(), task.interval.toNanos())));
+        runOnce();
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Requests a run without waiting. All requests during a run result in one further run. */
+  void submit(Executor executor) {
+    if (dueRuns.getAndIncrement() > 0) {
+      return;
+    }
+    try {
+      executor.execute(() -> {
+        do {
+          dueRuns.set(1);
+          runOnce();
+        } while (!dueRuns.compareAndSet(1, 0));
+      });
+    } catch (RuntimeException | OutOfMemoryError noThread) {
+      dueRuns.set(0);
+      logFailure(task.name, noThread);
+    }
+  }
+
+  /** Runs the task on the calling thread, and never throws. */
+  public void runOnce() {
+    try {
+      if (stopped || !task.condition.getAsBoolean()) {
+        return;
+      }
+      if (task.sharesConnection) {
+        ConnectionScope.run(this::runSteps);
+      } else {
+        runSteps();
+      }
+    } catch (Throwable error) {
+      logFailure(task.name, error);
+    }
+  }
+
+  /** Prevents further steps from starting. */
+  void stop() {
+    stopped = true;
+  }
+
+  void runStopAction() {
+    try {
+      task.stopAction.run();
+    } catch (Exception error) {
+      errors.failed("stop task " + task.name, null, error);
+    }
+  }
+
+  /**
+   * An outage ends the run, because each step would wait for its own timeout. The next run then
+   * starts with the following step, in case only that one step loses its connection.
+   */
+  private void runSteps() {
+    int start = firstStep;
+    for (int i = 0; i < statuses.size() && !isStopping(); i++) {
+      int index = (start + i) % statuses.size();
+      if (!runStep(statuses.get(index))) {
+        firstStep = index + 1;
+        return;
+      }
+    }
+    firstStep = 0;
+  }
+
+  /** Returns false if the control database is unavailable. */
+  private boolean runStep(StepStatus status) {
+    try {
+      status.step.action().run();
+      status.lastSuccess = time.now();
+      if (status.failureLogged) {
+        status.failureLogged = false;
+        log.log(Level.INFO, "Task " + status.name() + " has recovered", null);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } catch (Throwable error) {
+      if (logFailure(status.name(), error)) {
+        status.failureLogged = true;
+      }
+      if (isOutage(error)) {
+        task.outageListener.accept(String.valueOf(error.getMessage()));
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Shutdown closes the resources that a task uses, so its failures are then expected. */
+  private boolean logFailure(String name, Throwable error) {
+    return !isStopping() && errors.failed("run task " + name, null, error);
+  }
+
+  private boolean isStopping() {
+    return stopped || Thread.currentThread().isInterrupted();
+  }
+
+  private static boolean isOutage(Throwable error) {
+    SQLException sql = RateLimitedErrorLog.sqlCause(error);
+    // The server always sends an SQLSTATE, so an error without one comes from the pool or driver.
+    return sql == null
+        ? error instanceof ControlDatabaseException
+        : sql.getSQLState() == null || OUTAGES.stream().anyMatch(sql.getSQLState()::startsWith);
+  }
+}
