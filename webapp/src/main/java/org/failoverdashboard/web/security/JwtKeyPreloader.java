@@ -1,16 +1,7 @@
 package org.failoverdashboard.web.security;
 
-import jakarta.annotation.PostConstruct;
-import jakarta.annotation.Resource;
-import jakarta.ejb.ConcurrencyManagement;
-import jakarta.ejb.ConcurrencyManagementType;
-import jakarta.ejb.Singleton;
-import jakarta.ejb.Startup;
-import jakarta.ejb.Timeout;
-import jakarta.ejb.TimerConfig;
-import jakarta.ejb.TimerService;
-import jakarta.ejb.TransactionAttribute;
-import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,22 +9,21 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
+import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.Time;
 
 /**
  * Makes Liberty fetch each signing key before a client needs it. The fetch needs a request thread,
  * and a burst of requests that wait for the key would occupy them all.
  */
-@Singleton
-@Startup
-@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
-@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
+@ApplicationScoped
 public class JwtKeyPreloader {
   private static final int INTERVAL_MS = 2_000;
 
@@ -52,15 +42,13 @@ public class JwtKeyPreloader {
   @ConfigProperty(name = "failover.http.port", defaultValue = "9080")
   int port;
 
-  @Resource private TimerService timers;
 
-  @PostConstruct
-  void start() {
-    timers.createIntervalTimer(INTERVAL_MS, INTERVAL_MS, new TimerConfig("JWT keys", false));
+  @Produces
+  PeriodicTask task() {
+    return new PeriodicTask("preload-jwt-keys", Duration.ofMillis(INTERVAL_MS), this::preload);
   }
 
   /** Tries each key once, because Liberty logs every failure. A request can still fetch the key. */
-  @Timeout
   public void preload() {
     for (TokenSigningKey key : keys.accepted()) {
       if (!attempted.contains(key.id()) && isServed(key)) {

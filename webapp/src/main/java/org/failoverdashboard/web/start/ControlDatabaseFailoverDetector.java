@@ -1,16 +1,8 @@
 package org.failoverdashboard.web.start;
 
-import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
-import jakarta.ejb.ConcurrencyManagement;
-import jakarta.ejb.ConcurrencyManagementType;
-import jakarta.ejb.Singleton;
-import jakarta.ejb.Startup;
-import jakarta.ejb.Timeout;
-import jakarta.ejb.TimerConfig;
-import jakarta.ejb.TimerService;
-import jakarta.ejb.TransactionAttribute;
-import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -18,10 +10,13 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +24,8 @@ import org.jspecify.annotations.Nullable;
  * proxy change, so two instances could otherwise become leader on different servers. Every few
  * seconds, a new connection checks whether the timeline has changed.
  */
-@Singleton
-@Startup
-@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
-@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-public class ControlDatabaseFailoverDetector {
+@ApplicationScoped
+class ControlDatabaseFailoverDetector {
   private static final Logger LOG =
       System.getLogger(ControlDatabaseFailoverDetector.class.getName());
 
@@ -65,7 +57,6 @@ public class ControlDatabaseFailoverDetector {
   private int seconds;
 
   @Inject private ControlDatabase database;
-  @Resource private TimerService timers;
 
   /**
    * The last known timeline. The pool is not queried again, because one connection does not
@@ -73,21 +64,18 @@ public class ControlDatabaseFailoverDetector {
    */
   private volatile @Nullable String known;
 
-  private volatile boolean failing;
-
-  @PostConstruct
-  void start() {
-    if (seconds > 0) {
-      timers.createIntervalTimer(0, seconds * 1_000L, new TimerConfig("address", false));
+  @Produces
+  List<PeriodicTask> tasks() {
+    if (seconds <= 0) {
+      return List.of();
     }
+    return List.of(
+        new PeriodicTask("check-control-timeline", Duration.ofSeconds(seconds), this::check)
+            .atStartup()
+            .when(database::migrated));
   }
 
-  @Timeout
-  void check() {
-    if (!database.migrated()) {
-      return;
-    }
-    try {
+  private void check() throws SQLException {
       String before = known == null ? timeline(pool) : known;
       String now = timeline(unpooled);
       if (now != null && !now.equals(before)) {
@@ -100,16 +88,6 @@ public class ControlDatabaseFailoverDetector {
             Long.toString(Long.parseLong(now, 16)));
       }
       known = now == null ? before : now;
-      failing = false;
-    } catch (SQLException failure) {
-      if (!failing) {
-        LOG.log(
-            Level.WARNING,
-            "Cannot check the timeline of the control database with a new connection: {0}",
-            failure.getMessage());
-      }
-      failing = true;
-    }
   }
 
   private static @Nullable String timeline(DataSource server) throws SQLException {

@@ -163,6 +163,50 @@ final class MetricsIT {
     });
   }
 
+  /** The tasks cover each trigger, and use JPA, JDBC, Redis, CDI events and the configuration. */
+  @Test
+  void lastSuccessOfPeriodicTasksAdvances() {
+    List<String> tasks =
+        List.of(
+            "check-control-timeline",
+            "check-protection",
+            "deliver-webhook",
+            "diagnose-clusters",
+            "evaluate-alerts",
+            "guard-carrier-threads",
+            "preload-jwt-keys",
+            "push-status",
+            "refresh-inventory",
+            "refresh-users",
+            "renew-live-state",
+            "roll-up-samples",
+            "sample-nodes",
+            "share-request-rates",
+            "store-api-key-usage",
+            "update-counters");
+    system.program().awaitHealthy();
+    double start = System.currentTimeMillis() / 1_000.0;
+
+    system.until(
+        "each task has succeeded again",
+        () -> {
+          String metrics = scraped();
+          return tasks.stream().allMatch(task -> lastSuccess(metrics, task) > start);
+        });
+
+    assertThat(scraped()).as("no certificate is configured").doesNotContain("reload-certificate");
+  }
+
+  private static double lastSuccess(String metrics, String task) {
+    return Pattern.compile(
+            "(?m)^failover_task_last_success_timestamp_seconds\\{.*task=\"" + task + "\".* (.+)$")
+        .matcher(metrics)
+        .results()
+        .mapToDouble((MatchResult sample) -> Double.parseDouble(sample.group(1)))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("Task " + task + " has no metric"));
+  }
+
   private void duringLag(Runnable check) {
     system.program().awaitHealthy();
     SqlClient primary = SqlClient.on(system.catalog().primary().orElseThrow());

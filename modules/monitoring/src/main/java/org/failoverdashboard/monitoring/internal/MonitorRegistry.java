@@ -19,6 +19,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
@@ -428,8 +430,10 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
   }
 
-  private Thread startLoop(String name, RestartingLoop.Loop loop) {
-    return startThread(name, new RestartingLoop(loop, time));
+  /** The loop ends only when it is interrupted or fails. After a failure it is restarted. */
+  private Thread startLoop(String name, PeriodicTask.Action loop) {
+    PeriodicTask task = new PeriodicTask(name, Duration.ofMillis(500), loop).atStartup();
+    return new PeriodicTaskRunner(task, time).startLoop(threads);
   }
 
   private Thread startThread(String name, Runnable work) {

@@ -1,7 +1,10 @@
 package org.failoverdashboard.monitoring.internal;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.tasks.PeriodicTask.Trigger;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
@@ -13,7 +16,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /**
  * Wires up the monitoring components, with or without a container. It has no timers: the caller
- * must perform each {@link MonitoringTask} at its interval.
+ * must run the {@link #tasks}.
  */
 public final class MonitoringAssembly {
   /** A periodic task, whose first run is immediate. */
@@ -72,6 +75,26 @@ public final class MonitoringAssembly {
 
   public NodeConnections connections() {
     return connections;
+  }
+
+  /** Returns the periodic tasks. Their stop action stops all monitoring. */
+  public List<PeriodicTask> tasks() {
+    Duration shortInterval = Duration.ofMillis(250);
+    return List.of(
+        new PeriodicTask("refresh-inventory", Duration.ofSeconds(5), this::refresh)
+            .atStartup()
+            .onStop(this::stop),
+        new PeriodicTask("diagnose-clusters", shortInterval, monitorRegistry::reevaluate)
+            .triggeredBy(Trigger.VIRTUAL_THREAD),
+        // Uses the control connections in batches, each one every five seconds.
+        new PeriodicTask("warm-up-connections", shortInterval, () -> monitorRegistry.warm(warming))
+            .triggeredBy(Trigger.VIRTUAL_THREAD));
+  }
+
+  /** Reads the inventory and updates the monitors. */
+  public void refresh() {
+    inventory.refresh();
+    monitorRegistry.reconcile();
   }
 
   /** Runs a periodic task once. */

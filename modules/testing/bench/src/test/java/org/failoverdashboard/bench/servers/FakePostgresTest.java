@@ -55,7 +55,7 @@ class FakePostgresTest {
             "test",
             time);
     try {
-      monitoring.perform(MonitoringAssembly.MonitoringTask.REFRESH);
+      monitoring.refresh();
       ClusterView first =
           await(monitoring, view -> view.diagnosis().kind() == Diagnosis.Kind.HEALTHY);
       assertThat(node(first).state()).isEqualTo(NodeState.PRIMARY);

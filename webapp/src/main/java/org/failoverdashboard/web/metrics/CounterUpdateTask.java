@@ -1,23 +1,16 @@
 package org.failoverdashboard.web.metrics;
 
-import jakarta.annotation.PostConstruct;
-import jakarta.annotation.Resource;
-import jakarta.ejb.ConcurrencyManagement;
-import jakarta.ejb.ConcurrencyManagementType;
-import jakarta.ejb.Singleton;
-import jakarta.ejb.Startup;
-import jakarta.ejb.Timeout;
-import jakarta.ejb.TimerConfig;
-import jakarta.ejb.TimerService;
-import jakarta.ejb.TransactionAttribute;
-import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
+import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.regions.api.edits.QueryCacheStats;
@@ -27,20 +20,13 @@ import org.failoverdashboard.regions.api.edits.QueryCacheStats;
  * more often than Prometheus scrapes. A counter's name without {@code _total} must differ from all
  * gauge names, or Prometheus treats both as one family.
  */
-@Singleton
-@Startup
-@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
-@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-public class CounterUpdateTimer {
-  private static final long EVERY_MS = 5_000;
+@ApplicationScoped
+class CounterUpdateTask {
 
   @Inject private MetricRegistry registry;
   @Inject private QueryCacheStats queries;
   @Inject private EventBacklog recording;
   @Inject private SampleBacklog sampling;
-  @Resource private TimerService timers;
-
-  private List<Total> totals = List.of();
 
   private record Total(Counter counter, LongSupplier counted) {
     void catchUp() {
@@ -48,10 +34,10 @@ public class CounterUpdateTimer {
     }
   }
 
-  @PostConstruct
-  void start() {
+  @Produces
+  PeriodicTask task() {
     String queried = "Cacheable queries by cache result";
-    totals =
+    List<Total> totals =
         List.of(
             total("failover_queries_total", queried, queries::hits, new Tag("cache", "hit")),
             total("failover_queries_total", queried, queries::misses, new Tag("cache", "miss")),
@@ -63,17 +49,13 @@ public class CounterUpdateTimer {
                 "failover_samples_dropped_total",
                 "Samples dropped since startup",
                 () -> sampling.status().lost()));
-    timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("totals", false));
+    return new PeriodicTask(
+        "update-counters", Duration.ofSeconds(5), () -> totals.forEach(Total::catchUp));
   }
 
   private Total total(String name, String help, LongSupplier counted, Tag... tags) {
     return new Total(
         registry.counter(Metadata.builder().withName(name).withDescription(help).build(), tags),
         counted);
-  }
-
-  @Timeout
-  void due() {
-    totals.forEach(Total::catchUp);
   }
 }

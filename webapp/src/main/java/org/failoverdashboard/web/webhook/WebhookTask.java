@@ -1,48 +1,37 @@
 package org.failoverdashboard.web.webhook;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import jakarta.annotation.PostConstruct;
-import jakarta.annotation.Resource;
-import jakarta.ejb.ConcurrencyManagement;
-import jakarta.ejb.ConcurrencyManagementType;
-import jakarta.ejb.Singleton;
-import jakarta.ejb.Startup;
-import jakarta.ejb.Timeout;
-import jakarta.ejb.TimerConfig;
-import jakarta.ejb.TimerService;
-import jakarta.ejb.TransactionAttribute;
-import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 
 /** Periodically delivers selected events to the webhook, if one is configured. */
-@Singleton
-@Startup
-@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
-@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-public class WebhookTimer {
-  private static final Logger LOG = System.getLogger(WebhookTimer.class.getName());
-  private static final long EVERY_MS = 1_000;
+@ApplicationScoped
+class WebhookTask {
 
-  /** In how many turns another try makes sense. */
-  private static final int PAUSE = 10;
+  private static final long RETRY_DELAY_NANOS = Duration.ofSeconds(10).toNanos();
 
   @Inject private EventSubscriptions subscriptions;
   @Inject private ControlDatabase database;
   @Inject private ObjectMapper json;
-  @Resource private TimerService timers;
+  @Inject private Time time;
 
   @Inject
   @ConfigProperty(name = "failover.webhook.url")
@@ -73,40 +62,39 @@ public class WebhookTimer {
               + "operation.awaits_approval,cluster.switchover_called_off")
   private Set<String> types;
 
-  private Optional<EventWebhook> webhook = Optional.empty();
-  private int pause;
+  private long retryAtNanos;
 
-  @PostConstruct
-  void start() {
+  @Produces
+  List<PeriodicTask> tasks() {
     SSLContext tls =
         TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
-    webhook =
-        address.map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, outbound, json));
-    if (webhook.isPresent()) {
-      timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("webhook", false));
-    }
+    retryAtNanos = time.nanoTime();
+    return address.stream()
+        .map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, outbound, json))
+        .map(webhook ->
+            new PeriodicTask("deliver-webhook", Duration.ofSeconds(1), () -> deliver(webhook))
+                .when(() -> database.migrated() && !isAwaitingRetry()))
+        .toList();
   }
 
-  @Timeout
-  void due() {
-    if (pause > 0) {
-      pause--;
-    } else if (database.migrated()) {
-      webhook.ifPresent(this::deliver);
-    }
-  }
-
-  private void deliver(EventWebhook one) {
+  private void deliver(EventWebhook webhook) throws IOException {
     try {
-      subscriptions.deliver("webhook", types, event -> one.accept(event) || isLater());
-    } catch (HistoryUnavailableException away) {
-      LOG.log(Level.DEBUG, "Webhook delivery is waiting for the control database", away);
+      subscriptions.deliver("webhook", types, event -> webhook.accept(event) || retryLater());
+    } catch (HistoryUnavailableException outage) {
+      throw new ControlDatabaseException(String.valueOf(outage.getMessage()), outage);
+    }
+    if (isAwaitingRetry()) {
+      throw new IOException("the webhook did not accept an event. Check FAILOVER_WEBHOOK_URL.");
     }
   }
 
-  private boolean isLater() {
-    pause = PAUSE;
+  private boolean retryLater() {
+    retryAtNanos = time.nanoTime() + RETRY_DELAY_NANOS;
     return false;
+  }
+
+  private boolean isAwaitingRetry() {
+    return time.nanoTime() - retryAtNanos < 0;
   }
 }

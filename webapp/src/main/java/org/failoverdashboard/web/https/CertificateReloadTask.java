@@ -1,0 +1,75 @@
+package org.failoverdashboard.web.https;
+
+import jakarta.annotation.Resource;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+
+/** Checks the configured HTTPS certificate files for changes every few seconds. */
+@ApplicationScoped
+class CertificateReloadTask {
+  private static final Logger LOG = System.getLogger(CertificateReloadTask.class.getName());
+
+
+  @Resource(lookup = "failover/keystore")
+  private String store;
+
+  @Inject
+  @ConfigProperty(name = "failover.https.certificate.file")
+  private Optional<String> certificates;
+
+  @Inject
+  @ConfigProperty(name = "failover.https.key.file")
+  private Optional<String> key;
+
+  @Inject
+  @ConfigProperty(name = "failover.keystore.password", defaultValue = "changeit")
+  private String password;
+
+  private boolean changedInLastRun;
+
+  @Produces
+  List<PeriodicTask> tasks() {
+    if (certificates.isPresent() != key.isPresent()) {
+      LOG.log(
+          Level.ERROR,
+          "FAILOVER_HTTPS_CERTIFICATE_FILE and FAILOVER_HTTPS_KEY_FILE must be set"
+              + " together. Only one is set, so it is ignored.");
+    }
+    if (certificates.isEmpty() || key.isEmpty()) {
+      return List.of();
+    }
+    CertificateFiles files =
+        new CertificateFiles(
+            Path.of(certificates.get()), Path.of(key.get()), Path.of(store), password);
+    return List.of(
+        new PeriodicTask("reload-certificate", Duration.ofSeconds(5), () -> reload(files))
+            .atStartup());
+  }
+
+  private void reload(CertificateFiles files) throws IOException {
+    try {
+      boolean changed = files.updateKeyStore();
+      if (changed) {
+        LOG.log(Level.INFO, "HTTPS now uses the certificate in {0}", files.certificates());
+      } else if (changedInLastRun) {
+        files.touch();
+      }
+      changedInLastRun = changed;
+    } catch (IOException error) {
+      throw new IOException(
+          "Cannot load the HTTPS certificate, so the previous one stays in use: "
+              + error.getMessage(),
+          error);
+    }
+  }
+}
