@@ -42,30 +42,12 @@ make_liberty() {
   rm -rf "$work"
 }
 
-# settings_file: prints every documented setting with its description, commented out.
-settings_file() {
-  cat <<'END'
-# Failover Dashboard settings. Uncomment a line to set it. Environment variables override this file.
-# Passwords and keys can be read from files: FAILOVER_DB_PASSWORD_FILE=/run/secrets/database
-END
-  # Replace links by their text. The columns are names, default and description.
-  sed -E 's/\[([^][]*)\]\([^)]*\)/\1/g; s/`//g' "$REPO/docs/reference/configuration.md" | awk -F ' *[|] *' '
-    /^## Policy/ { settings_ended = 1 }
-    /^## / && !settings_ended { print "\n" $0 }
-    /^[|] FAILOVER_/ {
-      printf "\n# %s%s\n", $4, $3 == "" ? "" : ($4 == "" ? "" : "; ") "by default: " $3
-      count = split($2, names, ", *")
-      for (i = 1; i <= count; i++) print "#" names[i] (names[i] ~ /…/ ? "" : "=")
-    }'
-}
-
 # make_tree DIRECTORY: assembles the unpacked release.
 make_tree() {
   local launcher=$REPO/modules/launcher
   rm -rf "$1"
-  mkdir -p "$1/lib/launcher" "$1/conf"
+  mkdir -p "$1/lib/launcher"
   cp -R "$launcher/src/main/release/." "$1"
-  settings_file >"$1/conf/failover.conf.example"
   make_java "$1/lib/jre"
   make_liberty "$1/lib/wlp"
   cp -R "$REPO/webapp/target/usr" "$1/lib/usr"

@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.failoverdashboard.common.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -97,7 +98,7 @@ public final class ControlDatabaseHandle implements AutoCloseable {
   }
 
   static String givenUser(DashboardServerSettings settings) {
-    return settings.given("FAILOVER_DB_USER").orElse(DEFAULT_NAME);
+    return Setting.DB_USER.read(String.class, settings.environment());
   }
 
   /** Connects as the owner role if one is configured, otherwise as the runtime role. */
@@ -114,15 +115,11 @@ public final class ControlDatabaseHandle implements AutoCloseable {
     PGSimpleDataSource source =
         source(
             environment.getOrDefault("FAILOVER_DB_HOST", ""),
-            environment.getOrDefault("FAILOVER_DB_PORT", "5432"),
-            environment.getOrDefault("FAILOVER_DB_NAME", DEFAULT_NAME),
+            Setting.DB_PORT.text(environment.get("FAILOVER_DB_PORT")).orElseThrow(),
+            Setting.DB_NAME.read(String.class, environment),
             user,
             password);
-    // The launcher has checked that it is a number.
-    settings
-        .given("FAILOVER_DB_PREPARE_THRESHOLD")
-        .map(Integer::valueOf)
-        .ifPresent(source::setPrepareThreshold);
+    source.setPrepareThreshold(Setting.DB_PREPARE_THRESHOLD.read(Integer.class, environment));
     return encrypted(source, settings);
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.failoverdashboard.common.settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
     if (!text.contains(",") && !text.contains(":")) {
       return Map.of();
     }
-    ControlDatabaseHosts hosts = of(text, settings.getOrDefault("FAILOVER_DB_PORT", "5432"));
+    ControlDatabaseHosts hosts = of(text, Setting.DB_PORT.text(settings.get("FAILOVER_DB_PORT")).orElseThrow());
     String list = hosts.servers.stream().map(HostPort::toString).collect(Collectors.joining(","));
     return Map.of(
         "CONTROL_DB_SERVERS", list.substring(0, list.lastIndexOf(':')),

@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.failoverdashboard.common.settings.Setting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -96,20 +97,17 @@ public final class LibertyServer implements AutoCloseable {
     } catch (URISyntaxException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          hostVariable(scheme) + " is not a valid host name or address: " + host,
+          hostSetting(scheme).variable() + " is not a valid host name or address: " + host,
           e);
     }
   }
 
-  /** The defaults are those of {@code liberty-config/http.xml}. */
   private static String host(String scheme, Map<String, String> variables) {
-    String host = variables.getOrDefault(hostVariable(scheme), "").strip();
-    String otherwise = scheme.equals("http") ? "127.0.0.1" : "*";
-    return host.isEmpty() ? otherwise : host;
+    return hostSetting(scheme).read(String.class, variables).strip();
   }
 
-  private static String hostVariable(String scheme) {
-    return "FAILOVER_" + scheme.toUpperCase(Locale.ROOT) + "_HOST";
+  private static Setting hostSetting(String scheme) {
+    return scheme.equals("http") ? Setting.HTTP_HOST : Setting.HTTPS_HOST;
   }
 
   /** What the server prints; its messages in full are in {@code failover/logs} beside it. */
@@ -178,7 +176,7 @@ public final class LibertyServer implements AutoCloseable {
         ? Optional.empty()
         : Optional.of(
             "%s is %s, which is not an address of this machine. Set it to a local address or to * for all addresses, or unset it."
-                .formatted(hostVariable(scheme), host));
+                .formatted(hostSetting(scheme).variable(), host));
   }
 
   private void prepare() throws IOException {

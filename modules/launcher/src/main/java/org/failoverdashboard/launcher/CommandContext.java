@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher;
 
+import org.failoverdashboard.common.settings.Setting;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,11 +77,11 @@ public record CommandContext(
   }
 
   int httpPort() {
-    return port("FAILOVER_HTTP_PORT", 9080);
+    return port(Setting.HTTP_PORT);
   }
 
   int httpsPort() {
-    return port("FAILOVER_HTTPS_PORT", 9443);
+    return port(Setting.HTTPS_PORT);
   }
 
   /** Returns the plain HTTP address of the dashboard. */
@@ -106,17 +107,12 @@ public record CommandContext(
     return all;
   }
 
-  private int port(String variable, int otherwise) {
-    String given = variables.getOrDefault(variable, "").strip();
-    String value = given.isEmpty() ? Integer.toString(otherwise) : given;
+  private int port(Setting setting) {
     try {
-      int port = Integer.parseInt(value);
-      if (port > 0 && port < 65_536) {
-        return port;
-      }
-    } catch (NumberFormatException notANumber) {
-      // Reported below.
+      setting.check(setting.read(Integer.class, variables).toString());
+      return setting.read(Integer.class, variables);
+    } catch (IllegalArgumentException e) {
+      throw new LauncherException(String.valueOf(e.getMessage()), e);
     }
-    throw new LauncherException(variable + " is not a port between 1 and 65535: " + value);
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.launcher;
 
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.settings.Setting;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -8,26 +10,14 @@ import java.util.Set;
 final class SettingAliases {
   /** Maps each standard name to the original name, which the application reads. */
   private static final Map<String, String> ORIGINALS =
-      Map.of(
-          "FAILOVER_INSTANCE", "FAILOVER_OBSERVER",
-          "FAILOVER_INSTANCE_REGION", "FAILOVER_OBSERVER_REGION",
-          "FAILOVER_LDAP_USERS", "FAILOVER_LDAP_PEOPLE",
-          "FAILOVER_LIMITS_WEBSOCKETS_PER_USER", "FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON",
-          "FAILOVER_TEMPORARY_PASSWORD_LIFETIME", "FAILOVER_GIVEN_PASSWORD_LIFE");
+      Setting.configurable().stream()
+          .filter(setting -> !setting.standardName().equals(setting.variable()))
+          .collect(Collectors.toMap(Setting::standardName, Setting::variable));
 
   private SettingAliases() {}
 
   static Set<String> standardNames() {
     return ORIGINALS.keySet();
-  }
-
-  /** Returns a sentence with the setting's standard name, or an empty string if it has no alias. */
-  static String hint(String original) {
-    return ORIGINALS.entrySet().stream()
-        .filter(alias -> alias.getValue().equals(original))
-        .map(alias -> " This setting is also named " + alias.getKey() + ".")
-        .findFirst()
-        .orElse("");
   }
 
   /**

@@ -1,5 +1,7 @@
 package org.failoverdashboard.launcher;
 
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.settings.Setting;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
@@ -34,8 +36,7 @@ import org.xml.sax.SAXParseException;
 
 /**
  * Loads and validates the settings. In increasing precedence, the sources are {@code
- * failover.conf}, the environment and Liberty's Admin Center. {@code
- * docs/reference/configuration.md} describes each setting.
+ * failover.conf}, the environment and Liberty's Admin Center. {@link Setting} is the catalog.
  */
 final class SettingsLoader {
   /** Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read. */
@@ -54,7 +55,8 @@ final class SettingsLoader {
 
   /**
    * Earlier releases accepted any name with these prefixes. Unknown ones only cause a warning, so
-   * that an upgrade still starts.
+   * that an upgrade still starts. The application checks the values, and runs without the provider
+   * if one is invalid.
    */
   private static final List<String> LENIENT_PREFIXES = List.of("FAILOVER_OIDC_", "FAILOVER_LDAP_");
 
@@ -67,105 +69,10 @@ final class SettingsLoader {
           "FAILOVER_(\\w+_)?(SERVICE_HOST=.*|SERVICE_PORT(_\\w+)?=.*|PORT=\\w+://.*"
               + "|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=.*)");
 
-  private static final SettingType TEXT = new SettingType("text", false, _ -> true);
-  private static final SettingType SECRET = new SettingType("text", true, _ -> true);
-  private static final SettingType KEY =
-      new SettingType(
-          "32 bytes in Base64 (generate one with: openssl rand -base64 32)",
-          true,
-          SettingsLoader::isKey);
-  private static final SettingType PORT = number("a port", 1, 65_535);
-  private static final SettingType PORT_OR_NONE = number("a port", 0, 65_535);
-  private static final SettingType COUNT = number("a whole number", 0, Integer.MAX_VALUE);
-  private static final SettingType DURATION =
-      new SettingType(
-          "a duration such as PT2H (two hours) or P7D (seven days)",
-          false,
-          text -> isDuration(text, Duration.ofNanos(1), Duration.ofSeconds(Long.MAX_VALUE)));
-  private static final SettingType READABLE =
-      new SettingType(
-          "a file that the user " + user() + " can read",
-          false,
-          text -> Files.isReadable(Path.of(text)));
-
-  /** The boolean values of MicroProfile Config, and their opposites. */
-  private static final SettingType SWITCH =
-      oneOf("true", "false", "yes", "no", "on", "off", "y", "n", "1", "0");
-
-  private static final SettingType TLS =
-      oneOf("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
-
-  /** The minimum is the initial heap size in {@code jvm.options}. */
-  private static final SettingType HEAP = number("a number of megabytes", 256, Integer.MAX_VALUE);
-
-  // These limits match those that the web application enforces at startup.
-  private static final SettingType KEPT_DAYS = number("a number of days", 30, Integer.MAX_VALUE);
-  private static final SettingType ITERATIONS = number("a whole number", 1_000, 5_000_000);
-  private static final SettingType IDLE = duration("PT15M", "PT12H");
-  private static final SettingType PASSWORD_LIFE = duration("PT1H", "P90D");
-
-  private static final Map<String, SettingType> KNOWN = new LinkedHashMap<>();
-
-  static {
-    register(TEXT, "CONF DATA DB_NAME DB_USER DB_REGION DB_OWNER_USER REPLICA_HOST REPLICA_USER");
-    register(TEXT, "HTTP_HOST HTTPS_HOST KEYSTORE_FILE AGENT_HOST PUBLIC_URL NODES_ALLOWED");
-    register(TEXT, "SECRETS_DIRECTORY REJOIN_COMMAND OBSERVER OBSERVER_REGION HISTORY_JOURNAL");
-    register(TEXT, "WEBHOOK_EVENTS LAB_CONTROL REDIS_REGION KUBERNETES_DIRECTORY ALERTS_NO_PROXY");
-    register(SECRET, "DB_PASSWORD DB_OWNER_PASSWORD REPLICA_PASSWORD REDIS_URL KEYSTORE_PASSWORD");
-    register(SECRET, "ADMIN_PASSWORD METRICS_PASSWORD ADMIN_CENTER_PASSWORD");
-    register(SECRET, "WEBHOOK_URL WEBHOOK_AUTHORIZATION ALERTS_PROXY");
-    register(
-        new SettingType(
-            ControlDatabaseHosts.FORM,
-            false,
-            text -> ControlDatabaseHosts.parse(text, 5432).isPresent()),
-        "DB_HOST");
-    register(KEY, "SECRET_KEY SECRET_KEY_PREVIOUS");
-    register(PORT, "HTTP_PORT HTTPS_PORT DB_PORT REPLICA_PORT");
-    register(PORT_OR_NONE, "AGENT_PORT");
-    register(COUNT, "REPLICA_OLDEST_MS LIMITS_REQUESTS_PER_SECOND");
-    register(COUNT, "LIMITS_WEBSOCKETS_PER_PERSON HISTORY_KEEP_RAW_DAYS");
-    register(COUNT, "HISTORY_KEEP_MINUTES_DAYS HISTORY_KEEP_HOURS_DAYS HISTORY_JOURNAL_MEGABYTES");
-    register(COUNT, "DB_CONNECTIONS DB_PREPARE_THRESHOLD HISTORY_WAITING_EVENTS");
-    register(COUNT, "HISTORY_WAITING_SAMPLES DB_ADDRESS_CHECK_SECONDS");
-    register(KEPT_DAYS, "HISTORY_KEEP_EVENTS_DAYS");
-    register(ITERATIONS, "PASSWORD_ITERATIONS");
-    register(DURATION, "REJOIN_LIMIT");
-    register(IDLE, "SESSION_IDLE");
-    register(PASSWORD_LIFE, "GIVEN_PASSWORD_LIFE");
-    register(
-        READABLE, "DB_CA_FILE REDIS_CA_FILE NODES_CA_FILE HTTPS_CERTIFICATE_FILE HTTPS_KEY_FILE");
-    register(READABLE, "ALERTS_CA_FILE PATRONI_CERTIFICATE_FILE PATRONI_KEY_FILE");
-    // The web application validates these, and runs without the provider if they are
-    // invalid.
-    register(TEXT, "OIDC_ISSUER OIDC_CLIENT_ID OIDC_ROLES OIDC_GROUPS_CLAIM OIDC_NAME_CLAIM");
-    register(TEXT, "OIDC_LABEL OIDC_SCOPES OIDC_SESSION OIDC_CA_FILE");
-    register(TEXT, "LDAP_URL LDAP_STARTTLS LDAP_BIND_DN LDAP_PEOPLE LDAP_FILTER LDAP_ID_ATTRIBUTE");
-    register(
-        TEXT, "LDAP_GROUPS_ATTRIBUTE LDAP_GROUPS LDAP_ROLES LDAP_LABEL LDAP_SESSION LDAP_CA_FILE");
-    register(SECRET, "OIDC_CLIENT_SECRET LDAP_BIND_PASSWORD");
-    // Read by the client commands.
-    register(TEXT, "URL API_KEY_FILE CA_FILE");
-    register(SECRET, "API_KEY");
-    // Read by rejoin.sh.
-    register(TEXT, "REJOIN_CONF");
-    register(SWITCH, "SIGN_IN_PASSWORDS");
-    register(TLS, "DB_TLS NODES_TLS");
-    register(HEAP, "HEAP_MEGABYTES");
-    register(oneOf("small", "large"), "TUNING");
-    register(oneOf("simple", "json"), "LOG_FORMAT");
-    register(oneOf("INFO", "AUDIT", "WARNING", "ERROR", "OFF"), "LOG_LEVEL");
-  }
+  private static final Map<String, Setting> KNOWN =
+      Setting.configurable().stream().collect(Collectors.toMap(Setting::variable, each -> each));
 
   private SettingsLoader() {}
-
-  /**
-   * The type and validation rule of a setting.
-   *
-   * @param wanted completes the phrase "must be"
-   * @param secret whether the value is hidden in messages and may be read from a file
-   */
-  private record SettingType(String wanted, boolean secret, Predicate<String> fits) {}
 
   /**
    * Merges all settings sources, including secret files.
@@ -217,20 +124,20 @@ final class SettingsLoader {
       OutboundHttp.parse(
           variables.getOrDefault("FAILOVER_ALERTS_PROXY", ""),
           variables.getOrDefault("FAILOVER_ALERTS_NO_PROXY", ""));
+      for (Setting setting : Setting.configurable()) {
+        String value = variables.getOrDefault(setting.variable(), "").strip();
+        if (!value.isEmpty() && !isLenient(setting.variable())) {
+          setting.check(value);
+        }
+      }
     } catch (IllegalArgumentException invalid) {
       throw new LauncherException(String.valueOf(invalid.getMessage()), invalid);
     }
-    for (Map.Entry<String, SettingType> known : KNOWN.entrySet()) {
-      String value = variables.getOrDefault(known.getKey(), "").strip();
-      SettingType settingType = known.getValue();
-      if (!value.isEmpty() && !settingType.fits().test(value)) {
-        throw new LauncherException(
-            known.getKey()
-                + " must be "
-                + settingType.wanted()
-                + (settingType.secret() ? "." : ", but is \"" + value + "\".")
-                + SettingAliases.hint(known.getKey()));
-      }
+    String hosts = variables.getOrDefault(Setting.DB_HOST.variable(), "").strip();
+    int port = Setting.DB_PORT.read(Integer.class, variables);
+    if (!hosts.isEmpty() && ControlDatabaseHosts.parse(hosts, port).isEmpty()) {
+      throw new LauncherException(
+          "FAILOVER_DB_HOST must be %s, but is \"%s\".".formatted(ControlDatabaseHosts.FORM, hosts));
     }
   }
 
@@ -268,7 +175,7 @@ final class SettingsLoader {
             name,
             Stream.concat(
                 SettingAliases.standardNames().stream(),
-                Stream.concat(KNOWN.keySet().stream(), HookSettings.names())))
+                Setting.configurable().stream().map(Setting::variable)))
         .map(known -> " The closest match is " + known + ".")
         .orElse("");
   }
@@ -359,8 +266,8 @@ final class SettingsLoader {
       return null;
     }
     String secret = name.substring(0, name.length() - IN_FILE.length());
-    SettingType settingType = KNOWN.get(secret);
-    return settingType != null && settingType.secret() ? secret : null;
+    Setting setting = KNOWN.get(secret);
+    return setting != null && setting.type().secret() ? secret : null;
   }
 
   private static boolean isKnown(String name) {
@@ -373,7 +280,11 @@ final class SettingsLoader {
 
   /** Whether a settings file may contain this name. */
   private static boolean isAccepted(String name) {
-    return isKnown(name) || LENIENT_PREFIXES.stream().anyMatch(name::startsWith);
+    return isKnown(name) || isLenient(name);
+  }
+
+  private static boolean isLenient(String name) {
+    return LENIENT_PREFIXES.stream().anyMatch(name::startsWith);
   }
 
   private static List<String> lines(Path file, String setting) {
@@ -384,7 +295,7 @@ final class SettingsLoader {
     } catch (IOException e) {
       throw new LauncherException(
           "%s cannot be read by the user %s. Check that it exists and is readable, or set %s to another path."
-              .formatted(file, user(), setting),
+              .formatted(file, System.getProperty("user.name"), setting),
           e);
     }
   }
@@ -397,58 +308,4 @@ final class SettingsLoader {
     return quoted ? value.substring(1, value.length() - 1) : value;
   }
 
-  private static void register(SettingType settingType, String names) {
-    for (String name : names.split(" ", -1)) {
-      KNOWN.put(OWN + name, settingType);
-    }
-  }
-
-  private static SettingType oneOf(String... words) {
-    return new SettingType(
-        "one of " + String.join(", ", words),
-        false,
-        text -> Arrays.stream(words).anyMatch(text::equalsIgnoreCase));
-  }
-
-  private static SettingType number(String what, int least, int most) {
-    return new SettingType(
-        what + " from " + least + " to " + most,
-        false,
-        text -> {
-          try {
-            int number = Integer.parseInt(text);
-            return number >= least && number <= most;
-          } catch (NumberFormatException none) {
-            return false;
-          }
-        });
-  }
-
-  private static SettingType duration(String shortest, String longest) {
-    return new SettingType(
-        "a duration from %s to %s, such as PT2H (two hours)".formatted(shortest, longest),
-        false,
-        text -> isDuration(text, Duration.parse(shortest), Duration.parse(longest)));
-  }
-
-  private static boolean isDuration(String text, Duration shortest, Duration longest) {
-    try {
-      Duration duration = Duration.parse(text);
-      return duration.compareTo(shortest) >= 0 && duration.compareTo(longest) <= 0;
-    } catch (DateTimeParseException none) {
-      return false;
-    }
-  }
-
-  private static boolean isKey(String text) {
-    try {
-      return Base64.getDecoder().decode(text).length == 32;
-    } catch (IllegalArgumentException none) {
-      return false;
-    }
-  }
-
-  private static String user() {
-    return System.getProperty("user.name");
-  }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.config.Config;
+import org.failoverdashboard.web.start.SettingValues;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.GroupRoleMapping;
@@ -56,7 +56,7 @@ public class PermissionHolders implements SwitchoverPermission {
   @Inject private UserService userService;
   @Inject private ApiKeyService keys;
   @Inject private Inventory inventory;
-  @Inject private Config config;
+  @Inject private SettingValues settingValues;
   @Inject private Time time;
 
   /**
@@ -125,7 +125,7 @@ public class PermissionHolders implements SwitchoverPermission {
   }
 
   private Stream<Holder> groupsOf(String variable) {
-    return config.getOptionalValue(variable, String.class).stream()
+    return settingValues.lookup(variable).stream()
         .flatMap(PermissionHolders::groups);
   }
 

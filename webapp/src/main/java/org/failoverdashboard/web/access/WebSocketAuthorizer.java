@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.VisibleClusters;
@@ -52,7 +52,7 @@ public class WebSocketAuthorizer {
   @Inject
   public WebSocketAuthorizer(
       IdentityResolver identityResolver,
-      @ConfigProperty(name = "failover.limits.websockets-per-person", defaultValue = "1000")
+      @Setting.Value(Setting.LIMITS_WEBSOCKETS_PER_USER)
           int mostOfOne) {
     this.identityResolver = identityResolver;
     this.concurrencyLimiter =

@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
@@ -92,11 +92,11 @@ public class ExplainResource {
   @Inject private InstanceRegistry instanceRegistry;
 
   @Inject
-  @ConfigProperty(name = "failover.db.region")
+  @Setting.Value(Setting.DB_REGION)
   private Optional<String> controlRegion;
 
   @Inject
-  @ConfigProperty(name = "failover.redis.region")
+  @Setting.Value(Setting.REDIS_REGION)
   private Optional<String> redisRegion;
 
   @GET

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.company;
 
+import org.failoverdashboard.common.settings.Setting;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -18,9 +19,6 @@ public final class IdentityProviderSettings {
   /** The loopback host names. */
   public static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
-  private static final Duration SHORTEST = Duration.ofMinutes(5);
-  private static final Duration USUAL = Duration.ofHours(8);
-
   /** The label follows a {@code ~} in usernames, so they cannot collide with local ones. */
   private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,62}[a-z0-9])?");
 
@@ -37,9 +35,13 @@ public final class IdentityProviderSettings {
     this.given = given;
   }
 
-  /** Returns the trimmed value, or empty if it is unset or blank. */
+  /** Returns the trimmed value or, if it is unset or blank, the default. */
   public Optional<String> text(String name) {
-    return given.apply(prefix + name).map(String::strip).filter(value -> !value.isEmpty());
+    return setting(name).text(given.apply(prefix + name).orElse(null)).map(String::strip);
+  }
+
+  private Setting setting(String name) {
+    return Setting.ofVariable(prefix + name).orElseThrow();
   }
 
   /** Returns the value. If it is unset, records an error and returns an empty string. */
@@ -78,17 +80,12 @@ public final class IdentityProviderSettings {
 
   /** How long a session may last. */
   public Duration sessionLifetime() {
-    String text = text("SESSION").orElse(USUAL.toString());
     try {
-      Duration life = Duration.parse(text);
-      if (life.compareTo(SHORTEST) >= 0 && life.compareTo(SessionService.MAX_LIFETIME) <= 0) {
-        return life;
-      }
-    } catch (DateTimeParseException nonsense) {
-      // Reported below.
+      return setting("SESSION").parse(Duration.class, text("SESSION").orElseThrow());
+    } catch (IllegalArgumentException e) {
+      wrong(String.valueOf(e.getMessage()));
+      return Duration.ZERO;
     }
-    wrong("SESSION", "\"" + text + "\" must be a duration from PT5M (five minutes) to PT12H");
-    return USUAL;
   }
 
   /** Records an error in a variable with this prefix. */

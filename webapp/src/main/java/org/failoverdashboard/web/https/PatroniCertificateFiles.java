@@ -9,7 +9,7 @@ import java.security.KeyStore.PrivateKeyEntry;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +30,8 @@ class PatroniCertificateFiles implements PatroniClientCertificate {
 
   @Inject
   PatroniCertificateFiles(
-      @ConfigProperty(name = "failover.patroni.certificate.file") Optional<String> certificate,
-      @ConfigProperty(name = "failover.patroni.key.file") Optional<String> key,
+      @Setting.Value(Setting.PATRONI_CERTIFICATE_FILE) Optional<String> certificate,
+      @Setting.Value(Setting.PATRONI_KEY_FILE) Optional<String> key,
       Time time) {
     this.certificate = certificate.map(Path::of);
     this.key = key.or(() -> certificate).map(Path::of);

@@ -9,7 +9,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
 import java.util.List;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
@@ -30,7 +30,7 @@ public class ClientsResource {
   @Inject private ClientPaths paths;
 
   @Inject
-  @ConfigProperty(name = "failover.agent.port", defaultValue = "9480")
+  @Setting.Value(Setting.AGENT_PORT)
   private int agentPort;
 
   /** The poolers, DNS names and connection settings of one cluster. */

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
@@ -78,11 +78,11 @@ public class HaproxyAgent {
   @Inject private LoadBalancerPolls polls;
 
   @Inject
-  @ConfigProperty(name = "failover.agent.port", defaultValue = "9480")
+  @Setting.Value(Setting.AGENT_PORT)
   private int port;
 
   @Inject
-  @ConfigProperty(name = "failover.agent.host", defaultValue = "*")
+  @Setting.Value(Setting.AGENT_HOST)
   private String host;
 
   private final Semaphore places = new Semaphore(MOST_AT_ONCE);

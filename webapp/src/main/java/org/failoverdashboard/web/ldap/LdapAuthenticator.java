@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
-import org.eclipse.microprofile.config.Config;
+import org.failoverdashboard.web.start.SettingValues;
 import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.Identity;
@@ -37,7 +37,7 @@ public class LdapAuthenticator {
 
   private record Ready(LdapSettings settings, LdapDirectory directory) {}
 
-  @Inject private Config config;
+  @Inject private SettingValues settingValues;
   @Inject private ExternalUserService arrivals;
   @Inject private Time time;
   private @Nullable Ready ready;
@@ -49,7 +49,7 @@ public class LdapAuthenticator {
   @PostConstruct
   void read() {
     LdapSettingsReader.Read read =
-        LdapSettingsReader.read(name -> config.getOptionalValue(name, String.class));
+        LdapSettingsReader.read(settingValues::lookup);
     read.wrong().forEach(LdapAuthenticator::logConfigurationError);
     read.settings().ifPresent(this::prepare);
   }

@@ -70,7 +70,7 @@ final class LdapSettingsReader {
         people(),
         filter(),
         company.text("ID_ATTRIBUTE").map(List::of).orElse(IDS),
-        company.text("GROUPS_ATTRIBUTE").orElse("memberOf"),
+        company.text("GROUPS_ATTRIBUTE").orElseThrow(),
         company.text("GROUPS").map(below -> entry("GROUPS", below)),
         company.label(urls.getFirst().getHost()),
         company.roles().withNormalizedNames(LdapDirectory::normalize),
@@ -109,7 +109,7 @@ final class LdapSettingsReader {
   }
 
   private boolean startTls() {
-    String text = company.text("STARTTLS").orElse("false");
+    String text = company.text("STARTTLS").orElseThrow();
     if (!text.equals("true") && !text.equals("false")) {
       company.wrong("STARTTLS", "\"" + text + "\" must be true or false");
     }
@@ -144,7 +144,7 @@ final class LdapSettingsReader {
   }
 
   private String filter() {
-    String filter = company.text("FILTER").orElse("(uid={0})");
+    String filter = company.text("FILTER").orElseThrow();
     if (!filter.contains("{0}") || !filter.startsWith("(") || !isFilter(filter)) {
       company.wrong(
           "FILTER", "\"" + filter + "\" must be a filter with {0} for the name, such as (uid={0})");

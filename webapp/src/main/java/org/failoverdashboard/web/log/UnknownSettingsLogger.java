@@ -7,7 +7,7 @@ import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 
 /** Logs the unknown settings, such as misspelled names, that the launcher found. */
 @ApplicationScoped
@@ -16,7 +16,7 @@ class UnknownSettingsLogger {
 
   /** A sentence a line. */
   @Inject
-  @ConfigProperty(name = "failover.unread.settings")
+  @Setting.Value(Setting.UNREAD_SETTINGS)
   private Optional<String> sentences;
 
   void begin(@Observes Startup starting) {

@@ -11,7 +11,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.config.Config;
+import org.failoverdashboard.web.start.SettingValues;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.company.SignInRefusedException;
@@ -57,7 +57,7 @@ public class OidcConfiguration {
     }
   }
 
-  @Inject private Config config;
+  @Inject private SettingValues settingValues;
   @Inject private AuthenticationService authenticationService;
   @Inject private Time time;
   private @Nullable OidcClient oidcClient;
@@ -70,7 +70,7 @@ public class OidcConfiguration {
   @PostConstruct
   void read() {
     SettingsReader.Read read =
-        SettingsReader.read(name -> config.getOptionalValue(name, String.class));
+        SettingsReader.read(settingValues::lookup);
     List<String> wrong = new ArrayList<>(read.wrong());
     read.settings().ifPresent(settings -> prepare(settings, wrong));
     misconfigured = !wrong.isEmpty();

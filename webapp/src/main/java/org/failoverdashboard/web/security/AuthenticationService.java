@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.common.time.Time;
@@ -50,9 +50,9 @@ public class AuthenticationService {
       BrowserSessions sessions,
       MicroProfileJwtVerifier verifier,
       LdapAuthenticator directory,
-      @ConfigProperty(name = "failover.limits.requests-per-second", defaultValue = "1000")
+      @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND)
           int perSecond,
-      @ConfigProperty(name = "failover.sign.in.passwords", defaultValue = "true") boolean passwords,
+      @Setting.Value(Setting.SIGN_IN_PASSWORDS) boolean passwords,
       Time time) {
     this.identityResolver = identityResolver;
     this.loginThrottle = new LoginThrottle(counts, time);

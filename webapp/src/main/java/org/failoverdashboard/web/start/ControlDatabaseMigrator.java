@@ -26,7 +26,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.time.Backoff;
@@ -81,7 +81,7 @@ public class ControlDatabaseMigrator {
   private DataSource owner;
 
   @Inject
-  @ConfigProperty(name = "failover.history.keep-events-days", defaultValue = "731")
+  @Setting.Value(Setting.HISTORY_KEEP_EVENTS_DAYS)
   private int keptDays;
 
   @Inject private ControlDatabaseState state;

@@ -76,7 +76,7 @@ final class LdapSettingsReaderTest {
         "FAILOVER_LDAP_STARTTLS|true|FAILOVER_LDAP_STARTTLS requires ldap://",
         "FAILOVER_LDAP_FILTER|(uid={0}|FAILOVER_LDAP_FILTER \"(uid={0}\" must be a filter",
         "FAILOVER_LDAP_FILTER|uid|FAILOVER_LDAP_FILTER \"uid\" must be a filter with {0}",
-        "FAILOVER_LDAP_SESSION|1h|FAILOVER_LDAP_SESSION \"1h\" must be a duration",
+        "FAILOVER_LDAP_SESSION|1h|FAILOVER_LDAP_SESSION must be a duration from PT5M to PT12H, but is \"1h\"",
         "FAILOVER_LDAP_LABEL|A B|FAILOVER_LDAP_LABEL \"A B\" must be",
       })
   void anInvalidSettingIsReportedWithAdvice(String name, String value, String told) {

@@ -51,7 +51,7 @@ final class SettingsReaderTest {
         "FAILOVER_OIDC_CLIENT_ID||FAILOVER_OIDC_CLIENT_ID is missing: set it to the client ID",
         "FAILOVER_OIDC_ROLES||FAILOVER_OIDC_ROLES is missing: map groups",
         "FAILOVER_OIDC_ROLES|dba=boss|FAILOVER_OIDC_ROLES \"boss\" of group dba is not a valid role",
-        "FAILOVER_OIDC_SESSION|PT24H|FAILOVER_OIDC_SESSION \"PT24H\" must be a duration from PT5M",
+        "FAILOVER_OIDC_SESSION|PT24H|FAILOVER_OIDC_SESSION must be a duration from PT5M to PT12H, but is \"PT24H\"",
         "FAILOVER_OIDC_SESSION|8 hours|must be a duration from PT5M",
         "FAILOVER_OIDC_LABEL|Our Company|FAILOVER_OIDC_LABEL \"Our Company\" must be lower-case",
         "FAILOVER_PUBLIC_URL|failover.example.com|FAILOVER_PUBLIC_URL \"failover.example.com\" is no",

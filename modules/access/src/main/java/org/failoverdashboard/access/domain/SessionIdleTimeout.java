@@ -11,21 +11,6 @@ import org.failoverdashboard.access.api.TokenSigningKeys;
  * minutes, so an idle session ends up to ten minutes after this timeout.
  */
 public record SessionIdleTimeout(Duration length) {
-  private static final DurationSetting SETTING =
-      new DurationSetting(
-          "FAILOVER_SESSION_IDLE",
-          Duration.ofHours(2),
-          Duration.ofMinutes(15),
-          SessionService.MAX_LIFETIME);
-
-  /**
-   * @param text the configured value; empty for two hours
-   * @throws IllegalArgumentException if the value is invalid
-   */
-  public static SessionIdleTimeout of(Optional<String> text) {
-    return new SessionIdleTimeout(SETTING.read(text));
-  }
-
   /** When a session ends unless it is used again. */
   public Instant ends(Instant usedAt, Instant atTheLatest) {
     Instant idle = usedAt.plus(length).plus(TokenSigningKeys.TOKEN_LIFE);

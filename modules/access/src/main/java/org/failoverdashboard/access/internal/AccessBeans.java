@@ -1,5 +1,6 @@
 package org.failoverdashboard.access.internal;
 
+import java.time.Duration;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
@@ -9,7 +10,7 @@ import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.domain.PasswordHashCost;
@@ -29,23 +30,23 @@ class AccessBeans {
   @Produces
   @Singleton
   PasswordHashCost hashCost(
-      @ConfigProperty(name = "failover.password.iterations") Optional<String> text) {
-    return PasswordHashCost.of(text);
+      @Setting.Value(Setting.PASSWORD_ITERATIONS) int iterations) {
+    return new PasswordHashCost(iterations);
   }
 
   @Produces
   @Singleton
   TemporaryPasswordPolicy given(
-      @ConfigProperty(name = "failover.given.password.life") Optional<String> text) {
-    return TemporaryPasswordPolicy.of(text);
+      @Setting.Value(Setting.TEMPORARY_PASSWORD_LIFETIME) Duration lifetime) {
+    return new TemporaryPasswordPolicy(lifetime);
   }
 
   @Produces
   @Singleton
   @Typed({AccountCache.class, IdentityResolver.class})
   AccountCache directory(
-      @ConfigProperty(name = "failover.admin.password") Optional<String> password,
-      @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
+      @Setting.Value(Setting.ADMIN_PASSWORD) Optional<String> password,
+      @Setting.Value(Setting.SECRET_KEY) Optional<String> secretKey,
       UserStore store,
       ApiKeyStore keyStore,
       ApiKeyCache keys,

@@ -3,6 +3,8 @@ package org.failoverdashboard.access.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.common.settings.Setting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,23 +18,8 @@ class SessionIdleTimeoutTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @Test
-  void twoHoursUnlessSaidOtherwise() {
-    assertThat(SessionIdleTimeout.of(Optional.empty()).length()).isEqualTo(Duration.ofHours(2));
-    assertThat(SessionIdleTimeout.of(Optional.of("  ")).length()).isEqualTo(Duration.ofHours(2));
-    assertThat(SessionIdleTimeout.of(Optional.of(" PT15M ")).length())
-        .isEqualTo(Duration.ofMinutes(15));
-    assertThat(SessionIdleTimeout.of(Optional.of("PT12H")).length())
-        .isEqualTo(Duration.ofHours(12));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"PT14M59S", "PT12H1S", "PT-2H", "2h", "120"})
-  void whatIsNoTimeOrOutOfBoundsIsRefused(String text) {
-    assertThatThrownBy(() -> SessionIdleTimeout.of(Optional.of(text)))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("FAILOVER_SESSION_IDLE \"" + text + "\"")
-        .hasMessageContaining("PT15M")
-        .hasMessageContaining("PT12H");
+  void longestIdleTimeoutIsTheSessionLifetime() {
+    assertThat(Setting.SESSION_IDLE.type().expected()).endsWith("to " + SessionService.MAX_LIFETIME);
   }
 
   @Test

@@ -10,7 +10,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.AlertRules;
@@ -66,10 +66,10 @@ class AlertingBeans {
   @Produces
   @Singleton
   NotificationSender sender(
-      @ConfigProperty(name = "failover.public.url") Optional<String> root,
-      @ConfigProperty(name = "failover.alerts.ca.file") Optional<String> authorities,
-      @ConfigProperty(name = "failover.alerts.proxy") Optional<String> proxy,
-      @ConfigProperty(name = "failover.alerts.no.proxy") Optional<String> noProxy,
+      @Setting.Value(Setting.PUBLIC_URL) Optional<String> root,
+      @Setting.Value(Setting.ALERTS_CA_FILE) Optional<String> authorities,
+      @Setting.Value(Setting.ALERTS_PROXY) Optional<String> proxy,
+      @Setting.Value(Setting.ALERTS_NO_PROXY) Optional<String> noProxy,
       ObjectMapper json,
       Time time) {
     NotificationFormatter bodies =
@@ -104,7 +104,7 @@ class AlertingBeans {
       LiveClusterViews live,
       Inventory inventory,
       EventStore history,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       IdGenerator idGenerator,
       Time time) {
     return new NotificationDispatcher(

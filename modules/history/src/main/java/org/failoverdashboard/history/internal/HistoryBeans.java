@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -100,8 +100,8 @@ class HistoryBeans {
   @Singleton
   @Typed({ReplicaRoutingDataSource.class, HistoryReadSource.class})
   ReplicaRoutingDataSource reports(
-      @ConfigProperty(name = "failover.replica.host") Optional<String> host,
-      @ConfigProperty(name = "failover.replica.oldest-ms", defaultValue = "10000") int oldestMs,
+      @Setting.Value(Setting.REPLICA_HOST) Optional<String> host,
+      @Setting.Value(Setting.REPLICA_OLDEST_MS) int oldestMs,
       Time time) {
     boolean configured = host.filter(name -> !name.isBlank()).isPresent();
     return new ReplicaRoutingDataSource(
@@ -120,8 +120,8 @@ class HistoryBeans {
   @Produces
   @Singleton
   Journals journals(
-      @ConfigProperty(name = "failover.history.journal") Optional<String> directory,
-      @ConfigProperty(name = "failover.history.journal-megabytes", defaultValue = "64")
+      @Setting.Value(Setting.HISTORY_JOURNAL) Optional<String> directory,
+      @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES)
           int megabytes) {
     return directory
         .filter(name -> !name.isBlank())
@@ -153,7 +153,7 @@ class HistoryBeans {
   @Typed({SampleWriter.class, SampleBacklog.class})
   SampleWriter sampleWriter(
       SampleQueue queue,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       ControlDatabase database,
       Journals journals,
       Time time) {
@@ -164,9 +164,9 @@ class HistoryBeans {
   @Produces
   @Singleton
   SampleRetentionPolicy levels(
-      @ConfigProperty(name = "failover.history.keep-raw-days", defaultValue = "7") int raw,
-      @ConfigProperty(name = "failover.history.keep-minutes-days", defaultValue = "90") int minutes,
-      @ConfigProperty(name = "failover.history.keep-hours-days", defaultValue = "731") int hours) {
+      @Setting.Value(Setting.HISTORY_KEEP_RAW_DAYS) int raw,
+      @Setting.Value(Setting.HISTORY_KEEP_MINUTES_DAYS) int minutes,
+      @Setting.Value(Setting.HISTORY_KEEP_HOURS_DAYS) int hours) {
     return SampleRetentionPolicy.of(
         Duration.ofDays(raw), Duration.ofDays(minutes), Duration.ofDays(hours));
   }
@@ -175,7 +175,7 @@ class HistoryBeans {
   @Singleton
   ChartService charts(
       ReplicaRoutingDataSource dataSource,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       SampleRetentionPolicy retentionPolicy,
       Time time) {
     return new ChartReader(dataSource, observer, retentionPolicy, time);
@@ -194,7 +194,7 @@ class HistoryBeans {
       ChartService chartService,
       SampleRetentionPolicy retentionPolicy,
       Inventory inventory,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       Time time) {
     return new JdbcPointInTimeService(
         reader,

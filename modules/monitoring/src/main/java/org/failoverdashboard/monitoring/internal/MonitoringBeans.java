@@ -6,7 +6,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -33,7 +33,7 @@ class MonitoringBeans {
       Event<ClusterObserved> observed,
       Event<ClusterViewChanged> changed,
       Event<DomainEvent> happened,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       IdGenerator idGenerator,
       Time time) {
     ClusterMonitor.Events announcer =

@@ -8,7 +8,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.network.ServerTls;
@@ -40,8 +40,8 @@ class RegionsBeans {
   @Produces
   @Singleton
   SecretCipher cipher(
-      @ConfigProperty(name = "failover.secret.key") Optional<String> key,
-      @ConfigProperty(name = "failover.secret.key.previous") Optional<String> previous) {
+      @Setting.Value(Setting.SECRET_KEY) Optional<String> key,
+      @Setting.Value(Setting.SECRET_KEY_PREVIOUS) Optional<String> previous) {
     return new RotatingSecretCipher(key, previous, new SecureRandom());
   }
 
@@ -58,8 +58,8 @@ class RegionsBeans {
       ControlDatabase database,
       InventoryStore store,
       NodePasswords passwords,
-      @ConfigProperty(name = "failover.nodes.tls") Optional<String> tls,
-      @ConfigProperty(name = "failover.nodes.ca.file") Optional<String> authorities,
+      @Setting.Value(Setting.NODES_TLS) Optional<String> tls,
+      @Setting.Value(Setting.NODES_CA_FILE) Optional<String> authorities,
       Event<InventoryChanged> changed) {
     return new MemoryInventory(
         database,

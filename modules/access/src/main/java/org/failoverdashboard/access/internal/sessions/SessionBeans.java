@@ -2,6 +2,7 @@ package org.failoverdashboard.access.internal.sessions;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.time.Duration;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
@@ -37,7 +38,7 @@ class SessionBeans {
   @Singleton
   @Typed({SharedSigningKeys.class, TokenSigningKeys.class})
   SharedSigningKeys keys(
-      @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
+      @Setting.Value(Setting.SECRET_KEY) Optional<String> secretKey,
       SigningKeyStore store,
       SecretCipher secretCipher,
       IdGenerator idGenerator,
@@ -50,8 +51,8 @@ class SessionBeans {
   @Singleton
   @Typed({StoredSessionService.class, SessionService.class})
   StoredSessionService sessions(
-      @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
-      @ConfigProperty(name = "failover.secret.key.previous") Optional<String> previous,
+      @Setting.Value(Setting.SECRET_KEY) Optional<String> secretKey,
+      @Setting.Value(Setting.SECRET_KEY_PREVIOUS) Optional<String> previous,
       SessionStore store,
       ControlDatabase database,
       Event<DomainEvent> happened,
@@ -70,8 +71,8 @@ class SessionBeans {
 
   @Produces
   @Singleton
-  SessionIdleTimeout idle(@ConfigProperty(name = "failover.session.idle") Optional<String> text) {
-    return SessionIdleTimeout.of(text);
+  SessionIdleTimeout idle(@Setting.Value(Setting.SESSION_IDLE) Duration timeout) {
+    return new SessionIdleTimeout(timeout);
   }
 
   void ready(

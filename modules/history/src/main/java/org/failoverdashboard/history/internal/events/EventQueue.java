@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 
@@ -45,7 +45,7 @@ public final class EventQueue {
    */
   @Inject
   public EventQueue(
-      @ConfigProperty(name = "failover.history.waiting-events", defaultValue = "20000") int bound) {
+      @Setting.Value(Setting.HISTORY_WAITING_EVENTS) int bound) {
     this.bound = bound;
     this.viewBound = Math.ceilDiv(bound, 4);
   }

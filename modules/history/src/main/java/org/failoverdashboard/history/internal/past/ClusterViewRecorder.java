@@ -3,7 +3,7 @@ package org.failoverdashboard.history.internal.past;
 import jakarta.inject.Inject;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -31,7 +31,7 @@ public final class ClusterViewRecorder {
   public ClusterViewRecorder(
       EventRecorder recorder,
       LiveClusterViews live,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       IdGenerator idGenerator,
       Time time) {
     this.changes = new ViewChangeThrottle(time.nanoTime());

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.history.api.charts.NodeSample;
 
@@ -23,7 +23,7 @@ public final class SampleQueue {
   /** A sample takes about a hundred bytes: the default is some 20 MB. */
   @Inject
   public SampleQueue(
-      @ConfigProperty(name = "failover.history.waiting-samples", defaultValue = "200000")
+      @Setting.Value(Setting.HISTORY_WAITING_SAMPLES)
           int bound) {
     this.bound = bound;
   }

@@ -10,7 +10,7 @@ import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
@@ -31,9 +31,9 @@ class RedisBeans {
   @Produces
   @Singleton
   RedisLiveStore liveStore(
-      @ConfigProperty(name = "failover.redis.url", defaultValue = "redis://127.0.0.1:6379")
+      @Setting.Value(Setting.REDIS_URL)
           String url,
-      @ConfigProperty(name = "failover.redis.ca.file") Optional<String> authorities,
+      @Setting.Value(Setting.REDIS_CA_FILE) Optional<String> authorities,
       MonitoringService monitors,
       Time time) {
     return RedisLiveStore.at(url, authorities.map(Path::of), monitors, threads, time);

@@ -9,7 +9,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
@@ -32,8 +32,8 @@ class SimulationBeans {
   RunningSimulations simulations(
       ControlDatabase control,
       Inventory inventory,
-      @ConfigProperty(name = "failover.lab.control") Optional<String> labControl,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.LAB_CONTROL) Optional<String> labControl,
+      @Setting.Value(Setting.INSTANCE) String observer,
       Event<DomainEvent> events,
       Event<SimulationsChanged> changed,
       IdGenerator idGenerator,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.api.hooks;
 
+import org.failoverdashboard.common.settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,14 +21,9 @@ import java.util.stream.Stream;
 /** Parses the fence, restart and hook commands, for the launcher's check and for the server. */
 public final class HookSettings {
 
-  private static final String FENCE_TIMEOUT = "FAILOVER_FENCE_TIMEOUT";
-  private static final String HOOK_TIMEOUT = "FAILOVER_HOOK_TIMEOUT";
-  private static final String RESTART_TIMEOUT = "FAILOVER_RESTART_TIMEOUT";
+  private static final List<Setting> TIMEOUTS =
+      List.of(Setting.FENCE_TIMEOUT, Setting.HOOK_TIMEOUT, Setting.RESTART_TIMEOUT);
   private static final String FOR_CLUSTER = "_FOR_";
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
-  private static final Duration DEFAULT_RESTART_TIMEOUT = Duration.ofMinutes(10);
-  private static final Duration MAX_RESTART_TIMEOUT = Duration.ofHours(4);
   private static final Pattern CLUSTER_SUFFIX = Pattern.compile(FOR_CLUSTER + "[A-Z0-9_]+$");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([\\w-]+)}");
 
@@ -55,15 +51,10 @@ public final class HookSettings {
         commands.keySet().stream().allMatch(name -> baseName(name).equals(Hook.RESTART.setting()));
   }
 
-  /** Returns the setting names without a cluster suffix. */
-  public static Stream<String> names() {
-    return Stream.concat(
-        Stream.of(Hook.values()).map(Hook::setting),
-        Stream.of(FENCE_TIMEOUT, HOOK_TIMEOUT, RESTART_TIMEOUT));
-  }
-
+  /** Whether this is a command or its timeout, with or without a cluster suffix. */
   public static boolean isSetting(String name) {
-    return names().anyMatch(baseName(name)::equals);
+    return hookOf(name).isPresent()
+        || TIMEOUTS.stream().map(Setting::variable).anyMatch(baseName(name)::equals);
   }
 
   /** Whether no command takes part in failovers. */
@@ -87,16 +78,15 @@ public final class HookSettings {
   }
 
   public Duration timeout(Hook hook, String cluster) {
-    String name =
+    Setting setting =
         switch (hook) {
-          case FENCE, FENCE_TEST -> FENCE_TIMEOUT;
-          case RESTART -> RESTART_TIMEOUT;
-          case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE -> HOOK_TIMEOUT;
+          case FENCE, FENCE_TEST -> Setting.FENCE_TIMEOUT;
+          case RESTART -> Setting.RESTART_TIMEOUT;
+          case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE -> Setting.HOOK_TIMEOUT;
         };
     return timeouts.getOrDefault(
-        name + suffix(cluster),
-        timeouts.getOrDefault(
-            name, hook == Hook.RESTART ? DEFAULT_RESTART_TIMEOUT : DEFAULT_TIMEOUT));
+        setting.variable() + suffix(cluster),
+        timeouts.getOrDefault(setting.variable(), setting.parse(Duration.class, null)));
   }
 
   /** Returns the commands that are set for a cluster other than the given ones. */
@@ -203,17 +193,13 @@ public final class HookSettings {
   }
 
   private static Duration parseTimeout(String name, String text) {
-    Duration max = baseName(name).equals(RESTART_TIMEOUT) ? MAX_RESTART_TIMEOUT : MAX_TIMEOUT;
-    String error =
-        "%s must be a duration from PT1S to %s, but is \"%s\".".formatted(name, max, text);
+    Setting setting = Setting.ofVariable(baseName(name)).orElseThrow();
     try {
-      Duration timeout = Duration.parse(text);
-      if (timeout.toSeconds() < 1 || timeout.compareTo(max) > 0) {
-        throw new IllegalArgumentException(error);
-      }
-      return timeout;
-    } catch (DateTimeParseException malformed) {
-      throw new IllegalArgumentException(error, malformed);
+      return setting.parse(Duration.class, text);
+    } catch (IllegalArgumentException e) {
+      // The catalog's message would omit the cluster suffix.
+      throw new IllegalArgumentException(
+          "%s must be %s, but is \"%s\".".formatted(name, setting.type().expected(), text), e);
     }
   }
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -28,7 +28,7 @@ public final class NodePasswords {
   @Inject
   public NodePasswords(
       SecretCipher secretCipher,
-      @ConfigProperty(name = "failover.secrets.directory") Optional<String> directory) {
+      @Setting.Value(Setting.SECRETS_DIRECTORY) Optional<String> directory) {
     this(secretCipher, System::getenv, new SecretFiles(directory.map(Path::of)));
   }
 

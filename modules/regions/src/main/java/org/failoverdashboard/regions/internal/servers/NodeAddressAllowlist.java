@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.network.CidrRange;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
 
@@ -23,18 +23,13 @@ final class NodeAddressAllowlist {
   private final List<String> names;
   private final List<CidrRange> networks;
 
-  @Inject
-  NodeAddressAllowlist(
-      @ConfigProperty(name = "failover.nodes.allowed") Optional<List<String>> allowed) {
-    this(allowed.orElse(List.of()));
-  }
-
   /**
    * @param allowed CIDR ranges, host names and wildcards such as {@code *.example.com}; empty
    *     allows all
    * @throws IllegalArgumentException if an entry is invalid
    */
-  NodeAddressAllowlist(List<String> allowed) {
+  @Inject
+  NodeAddressAllowlist(@Setting.Value(Setting.NODES_ALLOWED) List<String> allowed) {
     List<String> given = allowed.stream().map(String::strip).filter(s -> !s.isEmpty()).toList();
     this.networks = given.stream().filter(s -> s.contains("/")).map(CidrRange::parse).toList();
     this.names =
