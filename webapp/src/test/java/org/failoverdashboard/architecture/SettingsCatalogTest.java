@@ -32,10 +32,7 @@ class SettingsCatalogTest {
     noClasses()
         .that()
         .doNotBelongToAnyOf(SettingValues.class)
-        .and()
-        .haveNameNotMatching(
-            ".*\\.(FailoverBeans|Watchdog|EventRetention|JdbcEventStore|JwtKeyPreloader"
-                + "|CertificateReload\\w*|RateLimitSync\\w*|Webhook\\w*|ControlDatabase\\w*)")
+        
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.eclipse.microprofile.config..")
@@ -95,14 +92,16 @@ class SettingsCatalogTest {
             .map(field ->
                 field
                     .tryGetAnnotationOfType(Setting.Value.class)
-                    .map(value -> new Injection(field.getFullName(), value.value(), field.getType())));
+                    .map(value ->
+                        new Injection(field.getFullName(), value.value(), field.getType())));
     Stream<Optional<Injection>> parameters =
         owner.getCodeUnits().stream()
             .flatMap(method -> method.getParameters().stream())
             .map(parameter ->
                 parameter
                     .tryGetAnnotationOfType(Setting.Value.class)
-                    .map(value -> new Injection(owner.getName(), value.value(), parameter.getType())));
+                    .map(value ->
+                        new Injection(owner.getName(), value.value(), parameter.getType())));
     return Stream.concat(fields, parameters).flatMap(Optional::stream).toList();
   }
 

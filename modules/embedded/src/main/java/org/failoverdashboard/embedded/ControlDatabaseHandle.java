@@ -1,12 +1,12 @@
 package org.failoverdashboard.embedded;
 
-import org.failoverdashboard.common.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;

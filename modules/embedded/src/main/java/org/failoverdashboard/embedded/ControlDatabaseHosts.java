@@ -1,6 +1,5 @@
 package org.failoverdashboard.embedded;
 
-import org.failoverdashboard.common.settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.settings.Setting;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The servers of {@code FAILOVER_DB_HOST}: one host, or a list that includes the primary. */
@@ -73,7 +73,8 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
     if (!text.contains(",") && !text.contains(":")) {
       return Map.of();
     }
-    ControlDatabaseHosts hosts = of(text, Setting.DB_PORT.text(settings.get("FAILOVER_DB_PORT")).orElseThrow());
+    ControlDatabaseHosts hosts =
+        of(text, Setting.DB_PORT.text(settings.get("FAILOVER_DB_PORT")).orElseThrow());
     String list = hosts.servers.stream().map(HostPort::toString).collect(Collectors.joining(","));
     return Map.of(
         "CONTROL_DB_SERVERS", list.substring(0, list.lastIndexOf(':')),

@@ -1,6 +1,6 @@
 package org.failoverdashboard.embedded;
 
-import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.failoverdashboard.common.ExitCodes;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public final class LibertyServer implements AutoCloseable {
 
   /** Made with the first question, when Liberty is under way: it takes a third of a second. */
   private static final class Http {
-    static final HttpClient CLIENT = HttpClient.newHttpClient();
+    static final BoundedHttpClient CLIENT = BoundedHttpClient.create();
   }
 
   private final LibertySettings settings;
@@ -262,7 +262,7 @@ public final class LibertyServer implements AutoCloseable {
     HttpRequest health =
         HttpRequest.newBuilder(uri().resolve("/health")).timeout(Duration.ofSeconds(5)).build();
     try {
-      return Optional.of(Http.CLIENT.send(health, HttpResponse.BodyHandlers.ofString()));
+      return Optional.of(Http.CLIENT.send(health));
     } catch (IOException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.launcher;
 
-import org.failoverdashboard.common.settings.Setting;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.LibertyServer;

@@ -1,10 +1,10 @@
 package org.failoverdashboard.launcher;
 
-import java.util.stream.Collectors;
-import org.failoverdashboard.common.settings.Setting;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.settings.Setting;
 
 /** Accepts the standard names of settings that were first published under another name. */
 final class SettingAliases {

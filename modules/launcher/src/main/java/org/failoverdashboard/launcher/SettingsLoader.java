@@ -1,29 +1,23 @@
 package org.failoverdashboard.launcher;
 
-import java.util.stream.Collectors;
-import org.failoverdashboard.common.settings.Setting;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.format.DateTimeParseException;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.XMLConstants;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.failoverdashboard.common.network.OutboundHttp;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.NameSuggestions;
 import org.failoverdashboard.embedded.ControlDatabaseHosts;
 import org.failoverdashboard.embedded.LibertyServer;
@@ -137,7 +131,8 @@ final class SettingsLoader {
     int port = Setting.DB_PORT.read(Integer.class, variables);
     if (!hosts.isEmpty() && ControlDatabaseHosts.parse(hosts, port).isEmpty()) {
       throw new LauncherException(
-          "FAILOVER_DB_HOST must be %s, but is \"%s\".".formatted(ControlDatabaseHosts.FORM, hosts));
+          "FAILOVER_DB_HOST must be %s, but is \"%s\"."
+              .formatted(ControlDatabaseHosts.FORM, hosts));
     }
   }
 
@@ -307,5 +302,4 @@ final class SettingsLoader {
             && value.charAt(0) == value.charAt(value.length() - 1);
     return quoted ? value.substring(1, value.length() - 1) : value;
   }
-
 }

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.web.start.SettingValues;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.GroupRoleMapping;
@@ -29,6 +28,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.web.start.SettingValues;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the users, API keys and identity provider groups that hold a permission. */
@@ -125,8 +125,7 @@ public class PermissionHolders implements SwitchoverPermission {
   }
 
   private Stream<Holder> groupsOf(String variable) {
-    return settingValues.lookup(variable).stream()
-        .flatMap(PermissionHolders::groups);
+    return settingValues.lookup(variable).stream().flatMap(PermissionHolders::groups);
   }
 
   void logUnknownClusters(@Observes @Priority(AFTER_THE_INVENTORY) ControlDatabaseReady ready) {

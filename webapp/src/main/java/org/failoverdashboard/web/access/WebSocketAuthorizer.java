@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.VisibleClusters;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.web.access.Authorizer.AccessDecision;
 import org.failoverdashboard.web.security.ConcurrencyLimiter;
 import org.failoverdashboard.web.security.RequestIdentity;
@@ -52,8 +52,7 @@ public class WebSocketAuthorizer {
   @Inject
   public WebSocketAuthorizer(
       IdentityResolver identityResolver,
-      @Setting.Value(Setting.LIMITS_WEBSOCKETS_PER_USER)
-          int mostOfOne) {
+      @Setting.Value(Setting.LIMITS_WEBSOCKETS_PER_USER) int mostOfOne) {
     this.identityResolver = identityResolver;
     this.concurrencyLimiter =
         new ConcurrencyLimiter(Integer.MAX_VALUE, mostOfOne == 0 ? Integer.MAX_VALUE : mostOfOne);

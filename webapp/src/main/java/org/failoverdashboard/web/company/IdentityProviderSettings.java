@@ -1,8 +1,6 @@
 package org.failoverdashboard.web.company;
 
-import org.failoverdashboard.common.settings.Setting;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.failoverdashboard.access.api.GroupRoleMapping;
 import org.failoverdashboard.access.api.GroupRoleMapping.BadRoleMapException;
-import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.common.settings.Setting;
 
 /** Reads the settings common to OIDC and LDAP, and collects their validation errors. */
 public final class IdentityProviderSettings {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 
 /** Checks the configured HTTPS certificate files for changes every few seconds. */
@@ -19,20 +19,19 @@ import org.failoverdashboard.common.tasks.PeriodicTask;
 class CertificateReloadTask {
   private static final Logger LOG = System.getLogger(CertificateReloadTask.class.getName());
 
-
   @Resource(lookup = "failover/keystore")
   private String store;
 
   @Inject
-  @ConfigProperty(name = "failover.https.certificate.file")
+  @Setting.Value(Setting.HTTPS_CERTIFICATE_FILE)
   private Optional<String> certificates;
 
   @Inject
-  @ConfigProperty(name = "failover.https.key.file")
+  @Setting.Value(Setting.HTTPS_KEY_FILE)
   private Optional<String> key;
 
   @Inject
-  @ConfigProperty(name = "failover.keystore.password", defaultValue = "changeit")
+  @Setting.Value(Setting.KEYSTORE_PASSWORD)
   private String password;
 
   private boolean changedInLastRun;

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
-import org.failoverdashboard.web.start.SettingValues;
 import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.Identity;
@@ -22,6 +21,7 @@ import org.failoverdashboard.web.company.ExternalUserRules;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.company.TlsSocketFactories;
+import org.failoverdashboard.web.start.SettingValues;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +48,7 @@ public class LdapAuthenticator {
 
   @PostConstruct
   void read() {
-    LdapSettingsReader.Read read =
-        LdapSettingsReader.read(settingValues::lookup);
+    LdapSettingsReader.Read read = LdapSettingsReader.read(settingValues::lookup);
     read.wrong().forEach(LdapAuthenticator::logConfigurationError);
     read.settings().ifPresent(this::prepare);
   }

@@ -11,12 +11,12 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.web.start.SettingValues;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;
 import org.failoverdashboard.web.security.AuthenticationService;
+import org.failoverdashboard.web.start.SettingValues;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +69,7 @@ public class OidcConfiguration {
 
   @PostConstruct
   void read() {
-    SettingsReader.Read read =
-        SettingsReader.read(settingValues::lookup);
+    SettingsReader.Read read = SettingsReader.read(settingValues::lookup);
     List<String> wrong = new ArrayList<>(read.wrong());
     read.settings().ifPresent(settings -> prepare(settings, wrong));
     misconfigured = !wrong.isEmpty();

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.IdentityResolver;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.web.company.SignInRefusedException;
@@ -50,8 +50,7 @@ public class AuthenticationService {
       BrowserSessions sessions,
       MicroProfileJwtVerifier verifier,
       LdapAuthenticator directory,
-      @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND)
-          int perSecond,
+      @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND) int perSecond,
       @Setting.Value(Setting.SIGN_IN_PASSWORDS) boolean passwords,
       Time time) {
     this.identityResolver = identityResolver;

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.common.tasks.PeriodicTask;
@@ -35,13 +35,12 @@ public class JwtKeyPreloader {
   @Inject Time time;
 
   @Inject
-  @ConfigProperty(name = "jwks.host", defaultValue = "127.0.0.1")
+  @Setting.Value(Setting.JWKS_HOST)
   String host;
 
   @Inject
-  @ConfigProperty(name = "failover.http.port", defaultValue = "9080")
+  @Setting.Value(Setting.HTTP_PORT)
   int port;
-
 
   @Produces
   PeriodicTask task() {

@@ -5,7 +5,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import java.time.Duration;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 
 /**
@@ -18,9 +18,8 @@ class RateLimitSyncTask {
 
   /** Read each time, because the configuration may change at runtime. */
   @Inject
-  @ConfigProperty(name = "failover.limits.requests-per-second", defaultValue = "1000")
+  @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND)
   private Provider<Integer> perSecond;
-
 
   @Produces
   PeriodicTask task() {

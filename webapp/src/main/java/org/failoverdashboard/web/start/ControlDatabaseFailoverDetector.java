@@ -13,7 +13,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.tasks.PeriodicTask;
@@ -53,7 +53,7 @@ class ControlDatabaseFailoverDetector {
   private DataSource unpooled;
 
   @Inject
-  @ConfigProperty(name = "failover.db.address.check.seconds", defaultValue = "5")
+  @Setting.Value(Setting.DB_ADDRESS_CHECK_SECONDS)
   private int seconds;
 
   @Inject private ControlDatabase database;
@@ -76,18 +76,18 @@ class ControlDatabaseFailoverDetector {
   }
 
   private void check() throws SQLException {
-      String before = known == null ? timeline(pool) : known;
-      String now = timeline(unpooled);
-      if (now != null && !now.equals(before)) {
-        giveUpSessions();
-        LOG.log(
-            Level.WARNING,
-            "The control database has failed over: its address now points to a server"
-                + " on timeline {0}. All connections to the previous server were discarded."
-                + " Make sure that it is stopped.",
-            Long.toString(Long.parseLong(now, 16)));
-      }
-      known = now == null ? before : now;
+    String before = known == null ? timeline(pool) : known;
+    String now = timeline(unpooled);
+    if (now != null && !now.equals(before)) {
+      giveUpSessions();
+      LOG.log(
+          Level.WARNING,
+          "The control database has failed over: its address now points to a server"
+              + " on timeline {0}. All connections to the previous server were discarded."
+              + " Make sure that it is stopped.",
+          Long.toString(Long.parseLong(now, 16)));
+    }
+    known = now == null ? before : now;
   }
 
   private static @Nullable String timeline(DataSource server) throws SQLException {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.network.OutboundHttp;
@@ -34,33 +34,28 @@ class WebhookTask {
   @Inject private Time time;
 
   @Inject
-  @ConfigProperty(name = "failover.webhook.url")
-  private Optional<URI> address;
+  @Setting.Value(Setting.WEBHOOK_URL)
+  private Optional<String> address;
 
   @Inject
-  @ConfigProperty(name = "failover.webhook.authorization")
+  @Setting.Value(Setting.WEBHOOK_AUTHORIZATION)
   private Optional<String> authorization;
 
   @Inject
-  @ConfigProperty(name = "failover.alerts.ca.file")
+  @Setting.Value(Setting.ALERTS_CA_FILE)
   private Optional<String> authorities;
 
   @Inject
-  @ConfigProperty(name = "failover.alerts.proxy")
+  @Setting.Value(Setting.ALERTS_PROXY)
   private Optional<String> proxy;
 
   @Inject
-  @ConfigProperty(name = "failover.alerts.no.proxy")
+  @Setting.Value(Setting.ALERTS_NO_PROXY)
   private Optional<String> noProxy;
 
   @Inject
-  @ConfigProperty(
-      name = "failover.webhook.events",
-      defaultValue =
-          "incident.confirmed,incident.blocked,incident.published,incident.streaming_again,"
-              + "incident.recovered,incident.restored,incident.closed,cluster.writes_stalled,"
-              + "operation.awaits_approval,cluster.switchover_called_off")
-  private Set<String> types;
+  @Setting.Value(Setting.WEBHOOK_EVENTS)
+  private List<String> types;
 
   private long retryAtNanos;
 
@@ -71,7 +66,7 @@ class WebhookTask {
     OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
     retryAtNanos = time.nanoTime();
     return address.stream()
-        .map(uri -> new EventWebhook(uri, authorization.orElse(null), tls, outbound, json))
+        .map(uri -> new EventWebhook(URI.create(uri), authorization.orElse(null), tls, outbound, json))
         .map(webhook ->
             new PeriodicTask("deliver-webhook", Duration.ofSeconds(1), () -> deliver(webhook))
                 .when(() -> database.migrated() && !isAwaitingRetry()))
@@ -80,7 +75,7 @@ class WebhookTask {
 
   private void deliver(EventWebhook webhook) throws IOException {
     try {
-      subscriptions.deliver("webhook", types, event -> webhook.accept(event) || retryLater());
+      subscriptions.deliver("webhook", Set.copyOf(types), event -> webhook.accept(event) || retryLater());
     } catch (HistoryUnavailableException outage) {
       throw new ControlDatabaseException(String.valueOf(outage.getMessage()), outage);
     }

@@ -1,7 +1,6 @@
 package org.failoverdashboard.access.domain;
 
 import org.failoverdashboard.common.settings.Setting;
-import java.util.Optional;
 
 /** The number of PBKDF2 iterations used to hash new passwords. */
 public record PasswordHashCost(int iterations) {

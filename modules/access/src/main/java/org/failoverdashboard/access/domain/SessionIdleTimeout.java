@@ -2,8 +2,6 @@ package org.failoverdashboard.access.domain;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
-import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 
 /**

@@ -2,7 +2,6 @@ package org.failoverdashboard.access.domain;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 
 /** The lifetime of temporary passwords set by an administrator. */
 public record TemporaryPasswordPolicy(Duration life) {

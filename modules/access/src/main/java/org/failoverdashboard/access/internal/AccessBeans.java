@@ -1,6 +1,5 @@
 package org.failoverdashboard.access.internal;
 
-import java.time.Duration;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
@@ -8,9 +7,9 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.domain.PasswordHashCost;
@@ -19,6 +18,7 @@ import org.failoverdashboard.access.domain.TemporaryPasswordPolicy;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 
 /** CDI producers and startup checks for user accounts. */
@@ -29,8 +29,7 @@ class AccessBeans {
 
   @Produces
   @Singleton
-  PasswordHashCost hashCost(
-      @Setting.Value(Setting.PASSWORD_ITERATIONS) int iterations) {
+  PasswordHashCost hashCost(@Setting.Value(Setting.PASSWORD_ITERATIONS) int iterations) {
     return new PasswordHashCost(iterations);
   }
 

@@ -1,17 +1,13 @@
 package org.failoverdashboard.access.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.failoverdashboard.access.api.SessionService;
-import org.failoverdashboard.common.settings.Setting;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.TokenSigningKeys;
+import org.failoverdashboard.common.settings.Setting;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionIdleTimeoutTest {
   private static final Instant NOON = Instant.parse("2026-11-30T12:00:00Z");
@@ -19,7 +15,8 @@ class SessionIdleTimeoutTest {
 
   @Test
   void longestIdleTimeoutIsTheSessionLifetime() {
-    assertThat(Setting.SESSION_IDLE.type().expected()).endsWith("to " + SessionService.MAX_LIFETIME);
+    assertThat(Setting.SESSION_IDLE.type().expected())
+        .endsWith("to " + SessionService.MAX_LIFETIME);
   }
 
   @Test

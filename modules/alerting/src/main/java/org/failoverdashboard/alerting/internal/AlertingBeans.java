@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.common.threads.ManagedThreads;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
@@ -10,7 +11,6 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.AlertRules;
@@ -19,6 +19,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
@@ -31,7 +32,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** Produces the CDI beans of the alerting module. */
 @ApplicationScoped
 class AlertingBeans {
-  @Resource(lookup = AlertTimer.THREADS)
+  @Resource(lookup = ManagedThreads.VIRTUAL)
   private ManagedThreadFactory threads;
 
   @Produces

@@ -29,9 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog of settings, from which the reference and {@code failover.conf.example} are generated.
- * The arguments are the type, the default, the description and, if it does not follow from the
- * constant's name, the property. Angle brackets describe a default that is determined elsewhere.
+ * The catalog of settings, from which the reference and {@code failover.conf.example} are
+ * generated. The arguments are the type, the default, the description and, if it does not follow
+ * from the constant's name, the property. Angle brackets describe a default that is determined
+ * elsewhere.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The functions of a SettingType have no state.
 public enum Setting {
@@ -105,9 +106,14 @@ public enum Setting {
   ADMIN_CENTER_PASSWORD(SECRET, "", "Enables the Admin Center"),
   SESSION_IDLE(duration("PT15M", "PT12H"), "PT2H", "Idle timeout of sessions"),
   TEMPORARY_PASSWORD_LIFETIME(
-      duration("PT1H", "P90D"), "P7D", "Temporary password validity", "failover.given.password.life"),
+      duration("PT1H", "P90D"),
+      "P7D",
+      "Temporary password validity",
+      "failover.given.password.life"),
   PASSWORD_ITERATIONS(
-      number("a whole number", 1_000, 5_000_000).strict(), "210000", "PBKDF2 cost of new passwords"),
+      number("a whole number", 1_000, 5_000_000).strict(),
+      "210000",
+      "PBKDF2 cost of new passwords"),
   SIGN_IN_PASSWORDS(BOOLEAN, "true", "Allows password sign-in and HTTP Basic, also for `admin`"),
   LIMITS_REQUESTS_PER_SECOND(
       COUNT, "1000", "Request limit; 0 disables", "failover.limits.requests-per-second"),
@@ -126,7 +132,8 @@ public enum Setting {
   OIDC_CA_FILE(FILE, "<Java's CAs>", "Trusted CAs"),
 
   LDAP_URL(TEXT, "", "Space-separated server URLs; enables LDAP"),
-  LDAP_STARTTLS(TEXT, "false", "`true` requires StartTLS; needed for `ldap://` except on localhost"),
+  LDAP_STARTTLS(
+      TEXT, "false", "`true` requires StartTLS; needed for `ldap://` except on localhost"),
   LDAP_BIND_DN(TEXT, "<anonymous>", "Search account"),
   LDAP_BIND_PASSWORD(SECRET, "", "Password of the search account"),
   LDAP_USERS(TEXT, "", "User search base; required", "failover.ldap.people"),
@@ -149,10 +156,12 @@ public enum Setting {
   HISTORY_JOURNAL(TEXT, "<in the data directory>", "Buffer directory for control database outages"),
   HISTORY_JOURNAL_MEGABYTES(COUNT, "64", "Size per journal", "failover.history.journal-megabytes"),
   HISTORY_WAITING_EVENTS(COUNT, "20000", "Event buffer size", "failover.history.waiting-events"),
-  HISTORY_WAITING_SAMPLES(COUNT, "200000", "Sample buffer size", "failover.history.waiting-samples"),
+  HISTORY_WAITING_SAMPLES(
+      COUNT, "200000", "Sample buffer size", "failover.history.waiting-samples"),
 
   ALERTS_CA_FILE(FILE, "", "Additional CAs for channels and the webhook; read at startup"),
-  ALERTS_PROXY(SECRET, "", "Proxy for channels and the webhook: `http://[USER:PASSWORD@]HOST:PORT`"),
+  ALERTS_PROXY(
+      SECRET, "", "Proxy for channels and the webhook: `http://[USER:PASSWORD@]HOST:PORT`"),
   ALERTS_NO_PROXY(TEXT, "", "Receivers to contact directly: `localhost,example.com,10.0.0.0/8`"),
   WEBHOOK_URL(SECRET, "", "URL of the event webhook"),
   WEBHOOK_AUTHORIZATION(SECRET, "", "`Authorization` header of the webhook"),

@@ -79,9 +79,10 @@ public record SettingType(
 
   private static <T extends Comparable<T>> SettingType range(
       String noun, Class<T> javaType, Function<String, T> parser, String min, String max) {
-    Predicate<String> check = text ->
-        parser.apply(text).compareTo(parser.apply(min)) >= 0
-            && parser.apply(text).compareTo(parser.apply(max)) <= 0;
+    Predicate<String> check =
+        text ->
+            parser.apply(text).compareTo(parser.apply(min)) >= 0
+                && parser.apply(text).compareTo(parser.apply(max)) <= 0;
     return text(noun + " from " + min + " to " + max, false, check).parsedAs(javaType, parser);
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.common.tasks;
 
+import org.failoverdashboard.common.postgres.SqlErrors;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.util.List;
@@ -16,11 +17,6 @@ import org.failoverdashboard.common.time.Time;
  * A successful run takes no lock, so that a task can run while other threads are deadlocked.
  */
 public final class PeriodicTaskRunner {
-  /**
-   * SQLSTATE prefixes that concern the whole database rather than one statement: connection,
-   * read-only, authentication, missing database, resources, shutdown and I/O.
-   */
-  private static final Set<String> OUTAGES = Set.of("08", "25006", "28", "3D", "53", "57P", "58");
 
   final PeriodicTask task;
   final List<StepStatus> statuses;
@@ -169,9 +165,6 @@ public final class PeriodicTaskRunner {
 
   private static boolean isOutage(Throwable error) {
     SQLException sql = RateLimitedErrorLog.sqlCause(error);
-    // The server always sends an SQLSTATE, so an error without one comes from the pool or driver.
-    return sql == null
-        ? error instanceof ControlDatabaseException
-        : sql.getSQLState() == null || OUTAGES.stream().anyMatch(sql.getSQLState()::startsWith);
+    return sql == null ? error instanceof ControlDatabaseException : SqlErrors.isOutage(sql);
   }
 }

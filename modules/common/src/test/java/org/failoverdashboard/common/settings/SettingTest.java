@@ -77,14 +77,23 @@ class SettingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"TRUE, true", "yes, true", "On, true", "y, true", "1, true", "off, false", "0, false"})
+  @CsvSource({
+    "TRUE, true",
+    "yes, true",
+    "On, true",
+    "y, true",
+    "1, true",
+    "off, false",
+    "0, false"
+  })
   void readsBooleansLikeMicroProfileConfig(String text, boolean expected) {
     assertThat(Setting.SIGN_IN_PASSWORDS.parse(Boolean.class, text)).isEqualTo(expected);
   }
 
   @Test
   void readsListsLikeMicroProfileConfig() {
-    assertThat(Setting.NODES_ALLOWED.parse(Object.class, "a,,b\\,c,")).isEqualTo(List.of("a", "b,c"));
+    assertThat(Setting.NODES_ALLOWED.parse(Object.class, "a,,b\\,c,"))
+        .isEqualTo(List.of("a", "b,c"));
   }
 
   @Test

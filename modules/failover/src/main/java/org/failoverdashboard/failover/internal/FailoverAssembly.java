@@ -112,7 +112,7 @@ public final class FailoverAssembly {
   private final FailoverDependencies given;
   private final LeaderLease lease;
   private final EventEmitter emitter;
-private final AuditedDatabase audited;
+  private final AuditedDatabase audited;
   private final LostTransactionStore lostTransactions;
   private final Optional<RejoinAction> rejoinAction;
   private final RejoinCommand rejoinCommand;
@@ -157,7 +157,7 @@ private final AuditedDatabase audited;
     LeaderElection leaderElection = new LeaderElection(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
     this.audited = new AuditedDatabase(given.database(), given.events(), emitter);
-this.lostTransactions =
+    this.lostTransactions =
         new LostTransactionStore(
             given.database(), given.cipher(), given.events(), emitter, Actor.observer(observer));
     this.hostAccess =
@@ -266,8 +266,7 @@ this.lostTransactions =
             this::supervisor,
             given.threads());
     this.rejoinCoordinator = rejoiner();
-    this.drillSwitchback =
-        new DrillSwitchback(audited, orders(), lease);
+    this.drillSwitchback = new DrillSwitchback(audited, orders(), lease);
     ReplicationSlotReconciler slotReconciler =
         new ReplicationSlotReconciler(
             new JdbcReplicationSlots(new NodeSql(given.connections(), node -> false)),
@@ -302,11 +301,16 @@ this.lostTransactions =
             given.inventory(),
             given.monitors(),
             snapshotFactory,
-            preview(), managers, moveStore, emitter);
+            preview(),
+            managers,
+            moveStore,
+            emitter);
     this.regionMoveExecutor =
         new RegionMoveExecutor(
             moves,
-            moveStore, orders(), preview(),
+            moveStore,
+            orders(),
+            preview(),
             given.inventory(),
             given.monitors(),
             snapshotFactory,
@@ -318,11 +322,15 @@ this.lostTransactions =
             given.inventory(),
             given.monitors(),
             snapshotFactory,
-            preview(), managers, lease, orders(),
+            preview(),
+            managers,
+            lease,
+            orders(),
             given.authority(),
             new ScheduledSwitchoverStore(audited),
             emitter,
-            given.time(), repository::hasBegun);
+            given.time(),
+            repository::hasBegun);
     this.archiveGaps =
         new ArchiveGapStore(
             given.database(), given.events(), emitter, Actor.observer(observer), given.time());
@@ -497,7 +505,8 @@ this.lostTransactions =
         given.editor(),
         given.monitors(),
         snapshotFactory,
-        readiness, orders(),
+        readiness,
+        orders(),
         clients,
         given.hooks(),
         rejoinCommand,
@@ -594,9 +603,12 @@ this.lostTransactions =
         new OperationStore(audited),
         new OperationReader(audited),
         emitter,
-        supervisorRegistry::dispatchNow); }
+        supervisorRegistry::dispatchNow);
+  }
 
-private OperationPreview preview() { return new OperationPreview(given.monitors(), snapshotFactory, readiness, managers); }
+  private OperationPreview preview() {
+    return new OperationPreview(given.monitors(), snapshotFactory, readiness, managers);
+  }
 
   /**
    * Pauses or resumes Patroni too, if it manages the cluster.

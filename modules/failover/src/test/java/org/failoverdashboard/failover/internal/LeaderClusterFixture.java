@@ -63,10 +63,14 @@ public abstract class LeaderClusterFixture extends OneCluster {
   /** Stores a running rolling restart that {@link #ADMIN} requested. */
   public UUID rollingRestart() throws SQLException {
     UUID id = UUID.randomUUID();
-    Sql.update(database, """
+    Sql.update(
+        database,
+        """
         insert into maintenance_job (id, cluster_id, request, progress, ordered_kind, ordered_by, request_digest)
         values (?, ?, '{"kind": "RESTART"}', '{}', 'person', 'admin', '')
-        """, id, CLUSTER);
+        """,
+        id,
+        CLUSTER);
     return id;
   }
 
@@ -122,8 +126,14 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public DefaultOperationService orders(Cluster cluster) {
-    return new DefaultOperationService(new FixedInventory(cluster), new OperationValidator(Set.of("cool-down")),
-    (_, _, _, _) -> decision(foreseen), new OperationStore(audited()), new OperationReader(audited()), emitter(), () -> {});
+    return new DefaultOperationService(
+        new FixedInventory(cluster),
+        new OperationValidator(Set.of("cool-down")),
+        (_, _, _, _) -> decision(foreseen),
+        new OperationStore(audited()),
+        new OperationReader(audited()),
+        emitter(),
+        () -> {});
   }
 
   public Cluster known() {

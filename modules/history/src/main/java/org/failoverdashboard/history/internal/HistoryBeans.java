@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.audit.AuditLog;
@@ -121,8 +121,7 @@ class HistoryBeans {
   @Singleton
   Journals journals(
       @Setting.Value(Setting.HISTORY_JOURNAL) Optional<String> directory,
-      @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES)
-          int megabytes) {
+      @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES) int megabytes) {
     return directory
         .filter(name -> !name.isBlank())
         .map(name -> Journals.in(Path.of(name), megabytes * 1_000_000L))

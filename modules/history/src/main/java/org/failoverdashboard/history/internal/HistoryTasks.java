@@ -45,7 +45,6 @@ class HistoryTasks {
   @Inject private Event<DomainEvent> events;
   @Inject private Time time;
 
-
   private boolean partitioned;
 
   @Produces

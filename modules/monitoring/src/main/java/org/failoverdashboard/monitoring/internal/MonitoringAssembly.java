@@ -19,23 +19,6 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
  * must run the {@link #tasks}.
  */
 public final class MonitoringAssembly {
-  /** A periodic task, whose first run is immediate. */
-  public enum MonitoringTask {
-    REFRESH(Duration.ofSeconds(5)),
-    RECONSIDER(Duration.ofMillis(250)),
-    /** Exercises control connections in batches, each one every five seconds. */
-    WARM(Duration.ofMillis(250));
-
-    private final Duration every;
-
-    MonitoringTask(Duration every) {
-      this.every = every;
-    }
-
-    public Duration every() {
-      return every;
-    }
-  }
 
   private final RoundRobinBatcher warming = new RoundRobinBatcher(20);
   private final Inventory inventory;
@@ -97,17 +80,6 @@ public final class MonitoringAssembly {
     monitorRegistry.reconcile();
   }
 
-  /** Runs a periodic task once. */
-  public void perform(MonitoringTask monitoringTask) {
-    switch (monitoringTask) {
-      case REFRESH -> {
-        inventory.refresh();
-        monitorRegistry.reconcile();
-      }
-      case RECONSIDER -> monitorRegistry.reevaluate();
-      case WARM -> monitorRegistry.warm(warming);
-    }
-  }
 
   /** Updates the monitors after nodes were added, removed or changed. */
   public void inventoryChanged() {

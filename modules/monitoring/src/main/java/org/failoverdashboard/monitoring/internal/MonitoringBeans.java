@@ -1,13 +1,14 @@
 package org.failoverdashboard.monitoring.internal;
 
+import org.failoverdashboard.common.threads.ManagedThreads;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
@@ -23,7 +24,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** CDI producers for the monitoring services. */
 @ApplicationScoped
 class MonitoringBeans {
-  @Resource(lookup = MonitoringTimers.THREADS)
+  @Resource(lookup = ManagedThreads.VIRTUAL)
   private ManagedThreadFactory threads;
 
   @Produces

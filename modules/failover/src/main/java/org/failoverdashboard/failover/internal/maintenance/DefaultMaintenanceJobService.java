@@ -75,8 +75,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
             HexFormat.of().formatHex(Sha256.of(cluster + " " + RecordMaps.write(request))));
     return job(
         cluster,
-        store.findRepeated(sender)
-            .orElseGet(() -> insert(observe(cluster), request, sender)));
+        store.findRepeated(sender).orElseGet(() -> insert(observe(cluster), request, sender)));
   }
 
   private UUID insert(ClusterObservations seen, JobRequest request, IdempotentRequest sender) {
@@ -95,7 +94,9 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
             sender.by(),
             request.reason());
     JobProgress progress = JobProgress.of(primary, primary, steps, false);
-    return store.insert(id, seen.cluster().id(), request, progress, sender, event) ? id : store.findRepeated(sender).orElseThrow(() -> conflict(BUSY));
+    return store.insert(id, seen.cluster().id(), request, progress, sender, event)
+        ? id
+        : store.findRepeated(sender).orElseThrow(() -> conflict(BUSY));
   }
 
   @Override
@@ -151,8 +152,9 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
         samePrimary
             ? before.remaining().stream().map(it -> it.action().on(it.node())).toList()
             : stepsOf(new JobPlanner(context, failed.request(), seen).plan(before)));
-    if (!store.resume(failed, JobProgress.of(before.originalPrimary(), primary, steps, samePrimary), event)) {
-throw conflict(BUSY);
+    if (!store.resume(
+        failed, JobProgress.of(before.originalPrimary(), primary, steps, samePrimary), event)) {
+      throw conflict(BUSY);
     }
     return job(cluster, id);
   }
@@ -229,7 +231,8 @@ throw conflict(BUSY);
 
   private StoredJob find(String cluster, UUID id) {
     ClusterId owner = idOf(cluster);
-    return store.find(id)
+    return store
+        .find(id)
         .filter(it -> it.cluster().equals(owner))
         .orElseThrow(() -> new NotInInventoryException(cluster + " has no job " + id + "."));
   }

@@ -134,13 +134,17 @@ final class JobRun {
   void enter(StepState state, JobProgress next) {
     if (state == StepState.RUNNING) {
       stopIfCanceling();
-}
-save(next.withCurrent(next.current().in(state, context.time().now())), null, List.of());
+    }
+    save(next.withCurrent(next.current().in(state, context.time().now())), null, List.of());
   }
 
   /** Reads the stored state, because a cancellation may have been accepted a moment ago. */
   void stopIfCanceling() {
-    context.store().find(stored.job().id()).filter(it -> it.job().state() == JobState.CANCELING).ifPresent(_ -> cancel());
+    context
+        .store()
+        .find(stored.job().id())
+        .filter(it -> it.job().state() == JobState.CANCELING)
+        .ifPresent(_ -> cancel());
     requireNotCanceled();
   }
 
@@ -185,8 +189,7 @@ save(next.withCurrent(next.current().in(state, context.time().now())), null, Lis
   }
 
   /** Waits until the selected standbys have replayed what the primary has written so far. */
-  void awaitCatchUp(Duration timeout, Predicate<Node> selected)
-      throws InterruptedException {
+  void awaitCatchUp(Duration timeout, Predicate<Node> selected) throws InterruptedException {
     long start = context.time().nanoTime();
     await(
         timeout,

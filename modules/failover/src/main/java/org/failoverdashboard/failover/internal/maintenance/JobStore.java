@@ -54,27 +54,27 @@ public final class JobStore {
     this.lease = lease;
   }
 
-  List<StoredJob> active()  {
-    return database.list( SELECT + "ended_at is null", JobStore::read);
+  List<StoredJob> active() {
+    return database.list(SELECT + "ended_at is null", JobStore::read);
   }
 
-  List<StoredJob> newest(ClusterId cluster)  {
+  List<StoredJob> newest(ClusterId cluster) {
     return database.list(
         SELECT + "cluster_id = ? order by ended_at is not null, job.id desc limit 20",
         JobStore::read,
         cluster.value());
   }
 
-  Optional<StoredJob> find(UUID id)  {
-    return database.list( SELECT + "job.id = ?", JobStore::read, id).stream().findFirst();
+  Optional<StoredJob> find(UUID id) {
+    return database.list(SELECT + "job.id = ?", JobStore::read, id).stream().findFirst();
   }
 
-  Optional<UUID> findRepeated(IdempotentRequest request)  {
+  Optional<UUID> findRepeated(IdempotentRequest request) {
     return database.call(connection -> request.findIn(connection, "maintenance_job"));
-}
+  }
 
-boolean hasActiveOperation(ClusterId cluster)  {
-    return !database.list( Admission.BUSY, _ -> true, cluster.value()).isEmpty();
+  boolean hasActiveOperation(ClusterId cluster) {
+    return !database.list(Admission.BUSY, _ -> true, cluster.value()).isEmpty();
   }
 
   /** Returns false if the cluster has an active job or the key is in use. */
@@ -84,8 +84,7 @@ boolean hasActiveOperation(ClusterId cluster)  {
       JobRequest request,
       JobProgress progress,
       IdempotentRequest sender,
-      DomainEvent event)
-       {
+      DomainEvent event) {
     return database.changeAfterEvents(
         List.of(event),
         """
@@ -102,7 +101,7 @@ boolean hasActiveOperation(ClusterId cluster)  {
         sender.digest());
   }
 
-  boolean cancel(UUID id, DomainEvent event)  {
+  boolean cancel(UUID id, DomainEvent event) {
     return database.changeAfterEvents(
         List.of(event),
         """
@@ -113,14 +112,14 @@ boolean hasActiveOperation(ClusterId cluster)  {
   }
 
   /** Returns false unless the node's last rejoin failed. */
-  boolean requestRejoin(NodeId node, DomainEvent event)  {
+  boolean requestRejoin(NodeId node, DomainEvent event) {
     return database.changeAfterEvents(
         List.of(event),
         "update rejoin_failure set retry_requested = true where node_id = ?",
         node.value());
   }
 
-  boolean resume(StoredJob failed, JobProgress progress, DomainEvent event)  {
+  boolean resume(StoredJob failed, JobProgress progress, DomainEvent event) {
     return database.changeAfterEvents(
         List.of(event),
         """
@@ -143,8 +142,7 @@ boolean hasActiveOperation(ClusterId cluster)  {
       long revision,
       JobProgress progress,
       @Nullable JobState result,
-      List<DomainEvent> caused)
-       {
+      List<DomainEvent> caused) {
     return database.changeAfterEvents(
         caused,
         SAVE,
@@ -169,7 +167,7 @@ boolean hasActiveOperation(ClusterId cluster)  {
     }
   }
 
-  private static StoredJob read(ResultSet row) throws SQLException  {
+  private static StoredJob read(ResultSet row) throws SQLException {
     JobRequest request = parse(row.getString("request"), JobRequest.class);
     JobProgress progress = parse(row.getString("progress"), JobProgress.class);
     return new StoredJob(

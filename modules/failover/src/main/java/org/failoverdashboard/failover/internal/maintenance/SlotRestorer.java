@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
+import org.failoverdashboard.common.postgres.AlterSystem;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,8 +18,8 @@ public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Changes nothing if the slot no longer exists, because a user may have dropped it. */
-  void restore(Node standby, Node primary) throws SQLException {
-    String slot = names.read().get(standby.id());
+  void restore(Node standby, Node primary) {
+    String slot = SqlErrors.unchecked(names::read).get(standby.id());
     if (slot == null) {
       return;
     }
@@ -47,14 +49,7 @@ public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
   private static boolean setIfEmpty(Connection session, String slot) throws SQLException {
     boolean empty = NodeSql.text(session, "show primary_slot_name").isEmpty();
     if (empty) {
-      Sql.execute(
-          session,
-          Sql.one(
-              session,
-              "select format('alter system set primary_slot_name = %L', ?::text)",
-              row -> row.getString(1),
-              slot),
-          "select pg_reload_conf()");
+      AlterSystem.writeAndReload(session, "primary_slot_name", slot);
     }
     return empty;
   }

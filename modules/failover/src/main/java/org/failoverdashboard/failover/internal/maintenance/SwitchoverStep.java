@@ -42,8 +42,14 @@ record SwitchoverStep(JobContext context, JobRun run) {
     }
     // A step's start time is stored, and changes only when a user resumes the job.
     long attempt = Objects.requireNonNull(run.step().startedAt()).toEpochMilli();
-    Submission submission = context.operations().submitFor(
-        new OperationParent(OperationParent.Type.JOB, job.id(), attempt), request, job.requestedBy(), Set.of(job.requestedBy().name()));
+    Submission submission =
+        context
+            .operations()
+            .submitFor(
+                new OperationParent(OperationParent.Type.JOB, job.id(), attempt),
+                request,
+                job.requestedBy(),
+                Set.of(job.requestedBy().name()));
     UUID id = submission.id();
     if (id == null) {
       run.stopIfCanceling();

@@ -61,7 +61,6 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   private final ManagerClient managerClient;
   private final RegionMoveStore store;
   private final EventEmitter emitter;
-  
 
   public DefaultRegionMoveService(
       Inventory inventory,
@@ -78,7 +77,6 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     this.managerClient = managerClient;
     this.store = store;
     this.emitter = emitter;
-    
   }
 
   // ---- requests
@@ -152,8 +150,14 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     Cluster cluster = seen.observations().cluster();
     // Once the region is open again, the rules may replace a lost primary by who stands there.
     boolean lost = request.kind() == Kind.RETURN && seen.diagnosis().kind().primaryLost();
-    Decision decision = lost ? preview.forecastFailover(seen, closed)
-        : preview.forecast(seen, operationKind(request.kind(), request.drill(), cluster), home.target(request.kind()), closed);
+    Decision decision =
+        lost
+            ? preview.forecastFailover(seen, closed)
+            : preview.forecast(
+                seen,
+                operationKind(request.kind(), request.drill(), cluster),
+                home.target(request.kind()),
+                closed);
     Optional<Node> target =
         switch (decision.outcome()) {
           case FAIL_OVER -> decision.bestCandidate().map(PromotionCandidate::node);
@@ -185,7 +189,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   /** A cluster that forbids drills fails back by a plain switchover. */
   Operation.Kind operationKind(Kind kind, boolean drill, Cluster cluster) {
     boolean allowed = cluster.policy().drillsAllowed() && !managerClient.manages(cluster.id());
-    return drill && (kind == Kind.EVACUATE || allowed) ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER;
+    return drill && (kind == Kind.EVACUATE || allowed)
+        ? Operation.Kind.DRILL
+        : Operation.Kind.SWITCHOVER;
   }
 
   /** The clusters that are to be moved, the most important first. */
@@ -348,35 +354,57 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   /** Fails a drill back on behalf of its requester, unless a user has done so. */
   void failBack(Stored drill) {
     RegionMove move = drill.move();
-    Request request = new Request(Kind.RETURN, move.regions().getFirst(), move.regions().size() > 1,
-            Submission.reason("back after the drill", move.reason()), true);
-    Submission.of(() -> begin(request, new IdempotentRequest(move.orderedBy(), null, ""), drill.responsible(), move.id()));
+    Request request =
+        new Request(
+            Kind.RETURN,
+            move.regions().getFirst(),
+            move.regions().size() > 1,
+            Submission.reason("back after the drill", move.reason()),
+            true);
+    Submission.of(() ->
+        begin(
+            request,
+            new IdempotentRequest(move.orderedBy(), null, ""),
+            drill.responsible(),
+            move.id()));
   }
 
-  private UUID begin(Request request, IdempotentRequest sender, Set<String> responsible, @Nullable UUID parent) {
+  private UUID begin(
+      Request request, IdempotentRequest sender, Set<String> responsible, @Nullable UUID parent) {
     String reason = ReasonValidator.required(request.reason());
     MoveScope moveScope = resolveScope(request);
     List<Home> homes = homes(request.kind(), moveScope);
     UUID id = emitter.newId();
     DomainEvent told =
         emitter.fleetEvent(
-            request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened", sender.by(),
+            request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened",
+            sender.by(),
             reason,
             Map.of(
                 "move", id.toString(),
                 "place", moveScope.place(),
                 "regions", moveScope.regions(),
                 "clusters", homes.size()));
-    return store.record(new RegionMoveStore.Entry(id, request.kind(), request.drill(), moveScope.place(), moveScope.regions(), reason, sender, responsible, parent, homes), told);
+    return store.record(
+        new RegionMoveStore.Entry(
+            id,
+            request.kind(),
+            request.drill(),
+            moveScope.place(),
+            moveScope.regions(),
+            reason,
+            sender,
+            responsible,
+            parent,
+            homes),
+        told);
   }
 
   // ---- reading and pausing
 
   @Override
   public Optional<RegionMove> move(UUID id) {
-    return store.read(RegionMoveStore.ONE, id).stream()
-        .map(Stored::move)
-        .findFirst();
+    return store.read(RegionMoveStore.ONE, id).stream().map(Stored::move).findFirst();
   }
 
   @Override
@@ -410,7 +438,8 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     if (move.count(State.MOVING) > 0 || !store.end(move, List.of(told))) {
       throw new InventoryConflictException(
           "",
-          "A cluster of move " + id + " is switching over. End the move when that has finished."); }
+          "A cluster of move " + id + " is switching over. End the move when that has finished.");
+    }
   }
 
   @Override
@@ -435,9 +464,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   private Stored stored(UUID id) {
-    return store.read(RegionMoveStore.ONE, id).stream()
-        .findFirst()
-        .orElseThrow(() -> unknown(id));
+    return store.read(RegionMoveStore.ONE, id).stream().findFirst().orElseThrow(() -> unknown(id));
   }
 
   private static NotInInventoryException unknown(UUID id) {

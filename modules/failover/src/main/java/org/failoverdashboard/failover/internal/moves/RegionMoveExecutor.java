@@ -36,11 +36,10 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /**
  * Executes evacuations and failbacks, with one switchover per cluster and a few at a time.
  *
- * <p>Invariant: any leader instance can continue from the control database alone. Each attempt
- * is submitted only once; see {@link OperationParent}.
+ * <p>Invariant: any leader instance can continue from the control database alone. Each attempt is
+ * submitted only once; see {@link OperationParent}.
  */
 public final class RegionMoveExecutor {
-  
 
   /** Each switchover interrupts writes, and clusters may share hosts. */
   private static final int MOST_AT_ONCE = 8;
@@ -66,7 +65,7 @@ public final class RegionMoveExecutor {
   private final DefaultRegionMoveService moves;
   private final RegionMoveStore store;
   private final DefaultOperationService operationService;
-private final OperationPreview preview;
+  private final OperationPreview preview;
   private final Inventory inventory;
   private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
@@ -77,7 +76,9 @@ private final OperationPreview preview;
   public RegionMoveExecutor(
       DefaultRegionMoveService moves,
       RegionMoveStore store,
-      DefaultOperationService operationService, OperationPreview preview, Inventory inventory,
+      DefaultOperationService operationService,
+      OperationPreview preview,
+      Inventory inventory,
       MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
@@ -86,7 +87,8 @@ private final OperationPreview preview;
     this.moves = moves;
     this.store = store;
     this.operationService = operationService;
-    this.preview = preview; this.inventory = inventory;
+    this.preview = preview;
+    this.inventory = inventory;
     this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
@@ -98,7 +100,7 @@ private final OperationPreview preview;
    * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called
    * every second.
    */
-  public void reconcile()  {
+  public void reconcile() {
     snapshotFactory.closed(store.closed());
     if (leadership.leading()) {
       store.addArrivedPrimaries();
@@ -116,14 +118,14 @@ private final OperationPreview preview;
       for (Stored closing : store.read(RegionMoveStore.CLOSING)) {
         if (closing.move().drill() && closing.move().endedAt() != null) {
           // There is no time limit, because the previous leader instance may have failed.
-moves.failBack(closing);
+          moves.failBack(closing);
         }
       }
     }
   }
 
   /** Submits the next switchovers. Returns false if no work is left. */
-  private boolean advance(Stored move, Set<String> busy)  {
+  private boolean advance(Stored move, Set<String> busy) {
     // A waiting cluster must not block the retries of others.
     return submitNext(move, busy) > 0
         || triedAgain(move)
@@ -154,7 +156,7 @@ moves.failBack(closing);
    *
    * @param busy the hosts to skip; updated by this method
    */
-  private long submitNext(Stored move, Set<String> busy)  {
+  private long submitNext(Stored move, Set<String> busy) {
     long running = move.rows().stream().filter(Row::moves).count();
     int atOnce = concurrencyLimit(move.move().clusters());
     for (Row row : move.rows()) {
@@ -227,7 +229,7 @@ moves.failBack(closing);
   }
 
   /** Retries failed clusters, and returns whether a retry has started or may start soon. */
-  private boolean triedAgain(Stored move)  {
+  private boolean triedAgain(Stored move) {
     boolean open = false;
     for (Row row : move.rows()) {
       if (row.member().state() == State.LEFT && row.attempt() % ATTEMPTS != 0) {
@@ -244,8 +246,15 @@ moves.failBack(closing);
   private boolean couldMove(RegionMove move, Home home) {
     return monitors
         .cluster(home.cluster())
-        .filter(observed -> preview.obstacle(observed, moves.operationKind(move.kind(), move.drill(), observed.observations().cluster()), home.target(move.kind())).isEmpty())
-.isPresent();
+        .filter(observed ->
+            preview
+                .obstacle(
+                    observed,
+                    moves.operationKind(
+                        move.kind(), move.drill(), observed.observations().cluster()),
+                    home.target(move.kind()))
+                .isEmpty())
+        .isPresent();
   }
 
   /** Returns whether the original primary has caught up, which the switchover requires. */
@@ -263,11 +272,24 @@ moves.failBack(closing);
   private boolean submit(Stored stored, Row row) {
     RegionMove move = stored.move();
     boolean failback = move.kind() == Kind.RETURN;
-    return inventory.cluster(row.home().cluster())
-        .map(cluster -> new OperationService.Request(cluster.name(), moves.operationKind(move.kind(), move.drill(), cluster),
-            failback ? row.member().home() : null, List.of(),
-            Submission.reason((failback ? "failing back " : "evacuating ") + move.place(), move.reason())))
-        .map(request -> operationService.submitFor(new OperationParent(OperationParent.Type.MOVE, move.id(), row.attempt()), request, move.orderedBy(), stored.responsible()).id())
+    return inventory
+        .cluster(row.home().cluster())
+        .map(cluster ->
+            new OperationService.Request(
+                cluster.name(),
+                moves.operationKind(move.kind(), move.drill(), cluster),
+                failback ? row.member().home() : null,
+                List.of(),
+                Submission.reason(
+                    (failback ? "failing back " : "evacuating ") + move.place(), move.reason())))
+        .map(request ->
+            operationService
+                .submitFor(
+                    new OperationParent(OperationParent.Type.MOVE, move.id(), row.attempt()),
+                    request,
+                    move.orderedBy(),
+                    stored.responsible())
+                .id())
         .isPresent();
   }
 }

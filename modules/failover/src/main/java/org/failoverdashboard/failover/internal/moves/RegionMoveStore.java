@@ -45,8 +45,6 @@ public final class RegionMoveStore {
 
   private static final String TABLE = "region_move";
 
-  
-
   /**
    * Joins each cluster of a move with its destination. A cluster has failed back once any node in
    * its original region is the primary. If the original node was deleted, any region of the move
@@ -139,7 +137,7 @@ public final class RegionMoveStore {
           .replace("{places}", PLACES)
           .replace("{lost}", LOST)
           .replace("{operations}", OperationReader.SELECT)
-.replace(
+          .replace(
               "{busy}",
               Admission.BUSY.replace(
                   "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
@@ -300,7 +298,9 @@ public final class RegionMoveStore {
       String place,
       List<String> regions,
       String reason,
-      IdempotentRequest sender, Set<String> responsible, @Nullable UUID parent,
+      IdempotentRequest sender,
+      Set<String> responsible,
+      @Nullable UUID parent,
       List<Home> homes) {}
 
   /**
@@ -330,8 +330,7 @@ public final class RegionMoveStore {
     long count(State state) {
       return rows.stream().filter(row -> row.member().state() == state).count();
     }
-
-    }
+  }
 
   /** Stores a move and its event atomically. Returns the existing id for a repeated request. */
   UUID record(Entry entry, DomainEvent event) {
@@ -348,9 +347,12 @@ public final class RegionMoveStore {
     if (repeated.isPresent()) {
       return repeated.get();
     }
-    Admission.rejectIfFound(connection, "Drill %s has already been failed back.",
-        "select id from region_move where id = ? and opened_at is not null", entry.parent());
-    
+    Admission.rejectIfFound(
+        connection,
+        "Drill %s has already been failed back.",
+        "select id from region_move where id = ? and opened_at is not null",
+        entry.parent());
+
     if (entry.kind() == Kind.EVACUATE) {
       requireOpen(connection, entry.regions());
     }
@@ -398,7 +400,11 @@ public final class RegionMoveStore {
   }
 
   private static void requireOpen(Connection connection, List<String> regions) throws SQLException {
-    Admission.rejectIfFound(connection, "%s. Retry that evacuation, or fail the region back.", CLOSED, connection.createArrayOf("text", regions.toArray()));
+    Admission.rejectIfFound(
+        connection,
+        "%s. Retry that evacuation, or fail the region back.",
+        CLOSED,
+        connection.createArrayOf("text", regions.toArray()));
   }
 
   /**
@@ -406,7 +412,8 @@ public final class RegionMoveStore {
    *
    * @return false if it had already ended, or a primary may still arrive in an evacuated region
    */
-  boolean end(Stored move, List<DomainEvent> events) { return database.commit(
+  boolean end(Stored move, List<DomainEvent> events) {
+    return database.commit(
         connection -> {
           if (Sql.update(connection, END, move.move().id()) == 0) {
             return false;
@@ -416,16 +423,20 @@ public final class RegionMoveStore {
             Sql.update(
                 connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
           }
-          return true; }, ended -> ended ? events : List.of());
+          return true;
+        },
+        ended -> ended ? events : List.of());
   }
 
   /** Adds newly arrived primaries to the running evacuations. */
-  void addArrivedPrimaries() { database.update(NEWCOMERS);
+  void addArrivedPrimaries() {
+    database.update(NEWCOMERS);
   }
 
   /** Marks clusters as failed back, so that this move ignores their later changes. */
   void keepArrived(Stored move) {
-    String[] arrived = move.rows().stream()
+    String[] arrived =
+        move.rows().stream()
             .filter(row -> row.member().state() == State.MOVED)
             .map(row -> row.home().cluster().value().toString())
             .toArray(String[]::new);
@@ -438,12 +449,14 @@ public final class RegionMoveStore {
    * @return false if one has already started, or the destination is closed
    */
   boolean retry(Stored move, Row row) {
-    return database.update(AGAIN, move.move().id(), row.home().cluster().value(), row.attempt()) > 0;
+    return database.update(AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
+        > 0;
   }
 
   /** Returns false if the move is unknown or has ended. */
   boolean setPaused(UUID id, boolean paused, DomainEvent event) {
-    return database.change(event, "update region_move set held = ? where id = ? and ended_at is null", paused, id);
+    return database.change(
+        event, "update region_move set held = ? where id = ? and ended_at is null", paused, id);
   }
 
   void restart(UUID id, DomainEvent event) {
@@ -462,8 +475,11 @@ public final class RegionMoveStore {
    */
   List<Stored> read(String which, Object... parameters) {
     return database.call(connection -> {
-      try (PreparedStatement statement = connection.prepareStatement(
-                "select * from region_move " + which, ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_READ_ONLY)) {
+      try (PreparedStatement statement =
+          connection.prepareStatement(
+              "select * from region_move " + which,
+              ResultSet.TYPE_SCROLL_INSENSITIVE,
+              ResultSet.CONCUR_READ_ONLY)) {
         Sql.bind(statement, parameters);
         try (ResultSet moves = statement.executeQuery()) {
           return withClusters(connection, moves);
@@ -472,15 +488,20 @@ public final class RegionMoveStore {
     });
   }
 
-  private static List<Stored> withClusters(Connection connection, ResultSet moves) throws SQLException {
+  private static List<Stored> withClusters(Connection connection, ResultSet moves)
+      throws SQLException {
     Map<UUID, List<Row>> rows = new HashMap<>();
     while (moves.next()) {
       rows.put(moves.getObject("id", UUID.class), new ArrayList<>());
     }
     if (!rows.isEmpty()) {
-      Sql.each(connection, MEMBERS,
-        row -> rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>()).add(row(row)),
-        connection.createArrayOf("uuid", rows.keySet().toArray()));
+      Sql.each(
+          connection,
+          MEMBERS,
+          row ->
+              rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
+                  .add(row(row)),
+          connection.createArrayOf("uuid", rows.keySet().toArray()));
     }
     List<Stored> stored = new ArrayList<>();
     moves.beforeFirst();

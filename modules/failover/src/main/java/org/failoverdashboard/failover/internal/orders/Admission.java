@@ -31,10 +31,13 @@ public final class Admission {
    * update}, which the previous release uses for requests (PostgreSQL manual, 13.3.2).
    */
   static void lock(Connection connection, ClusterId cluster) throws SQLException {
-    Sql.call(connection, """
+    Sql.call(
+        connection,
+        """
         select pg_advisory_xact_lock(hashtextextended('orders of ' || id, 0))
         from cluster where id = ? for key share
-        """, cluster.value());
+        """,
+        cluster.value());
   }
 
   /**
@@ -48,22 +51,34 @@ public final class Admission {
     String name = entry.cluster().name();
     OperationParent parent = entry.parent();
     // An adoption is accepted during a failover, whose chosen node may be down.
-    rejectIfFound(connection, "Operation %s of " + name + " is pending or running. Wait for it to finish.",
-        kind == Operation.Kind.ADOPT ? BUSY + " and failover.id is null" : BUSY, cluster);
+    rejectIfFound(
+        connection,
+        "Operation %s of " + name + " is pending or running. Wait for it to finish.",
+        kind == Operation.Kind.ADOPT ? BUSY + " and failover.id is null" : BUSY,
+        cluster);
     if (kind == Operation.Kind.SWITCHOVER || kind == Operation.Kind.DRILL) {
-      rejectIfFound(connection, "A rolling restart of " + name + " is running. Wait for it, or cancel it.",
+      rejectIfFound(
+          connection,
+          "A rolling restart of " + name + " is running. Wait for it, or cancel it.",
           """
           select id from maintenance_job
           where cluster_id = ? and ended_at is null and request ->> 'kind' = 'RESTART'
             and id is distinct from ?::uuid
-          """, cluster, parent == null ? null : parent.id());
+          """,
+          cluster,
+          parent == null ? null : parent.id());
     }
     if (entry.risk() != null) {
-      rejectIfFound(connection, "Operation %s of " + name + " awaits approval. Have it approved or denied first.",
-          "select id from operation where cluster_id = ? and " + ApprovalStore.UNANSWERED, cluster);
+      rejectIfFound(
+          connection,
+          "Operation %s of " + name + " awaits approval. Have it approved or denied first.",
+          "select id from operation where cluster_id = ? and " + ApprovalStore.UNANSWERED,
+          cluster);
     }
-    if (parent != null && Sql.list(connection, activeParent(parent.type()), _ -> true, parent.id()).isEmpty()) {
-      throw new InventoryConflictException("", "Its workflow was paused or canceled, or has ended.");
+    if (parent != null
+        && Sql.list(connection, activeParent(parent.type()), _ -> true, parent.id()).isEmpty()) {
+      throw new InventoryConflictException(
+          "", "Its workflow was paused or canceled, or has ended.");
     }
   }
 
@@ -74,7 +89,8 @@ public final class Admission {
    */
   private static String activeParent(OperationParent.Type type) {
     return switch (type) {
-      case MOVE -> "select from region_move where id = ? and ended_at is null and not held for share";
+      case MOVE ->
+          "select from region_move where id = ? and ended_at is null and not held for share";
       case JOB -> "select from maintenance_job where id = ? and state = 'RUNNING'";
       case SCHEDULE -> ScheduledSwitchoverStore.SUBMIT;
       case DRILL -> "select from operation drill where id = ? and " + DrillSwitchback.IS_LATEST;
@@ -82,7 +98,9 @@ public final class Admission {
   }
 
   /** Rejects the request if the query returns an id, which replaces {@code %s} in the message. */
-  public static void rejectIfFound(Connection connection, String message, String sql, @Nullable Object... parameters) throws SQLException {
+  public static void rejectIfFound(
+      Connection connection, String message, String sql, @Nullable Object... parameters)
+      throws SQLException {
     String id = Sql.first(connection, sql, row -> row.getString(1), parameters);
     if (id != null) {
       throw new InventoryConflictException("", message.replace("%s", id));

@@ -67,11 +67,16 @@ public final class ApprovalStore {
 
   /** Empty if the operation is unknown or needs no approval. */
   Optional<Asked> asked(UUID id) {
-    return database.list(RESPONSIBLE, row ->
-                  new Asked(
-                      new ClusterId(row.getObject(1, UUID.class)),
-                      Set.of((String[]) row.getArray(2).getArray())),
-              id).stream().findFirst();
+    return database
+        .list(
+            RESPONSIBLE,
+            row ->
+                new Asked(
+                    new ClusterId(row.getObject(1, UUID.class)),
+                    Set.of((String[]) row.getArray(2).getArray())),
+            id)
+        .stream()
+        .findFirst();
   }
 
   /**
@@ -81,11 +86,18 @@ public final class ApprovalStore {
     database.commit(
         connection -> {
           Admission.lock(connection, cluster);
-          Admission.rejectIfFound(connection, "Operation %s is pending or running. Wait for it to finish.", Admission.BUSY, cluster.value());
+          Admission.rejectIfFound(
+              connection,
+              "Operation %s is pending or running. Wait for it to finish.",
+              Admission.BUSY,
+              cluster.value());
           long expiry = OperationStore.EXPIRY.toMillis();
-          requireChanged(Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id) == 1);
+          requireChanged(
+              Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id)
+                  == 1);
           return id;
-        }, _ -> List.of(event));
+        },
+        _ -> List.of(event));
   }
 
   /**
@@ -98,11 +110,16 @@ public final class ApprovalStore {
   /** Expires overdue requests, each with one event. */
   void expire(Function<Expired, DomainEvent> eventOf) {
     database.commit(
-        connection -> Sql.list(connection, EXPIRE, row -> new Expired(row.getObject(1, UUID.class), row.getString(2))),
+        connection ->
+            Sql.list(
+                connection,
+                EXPIRE,
+                row -> new Expired(row.getObject(1, UUID.class), row.getString(2))),
         expired -> expired.stream().map(eventOf).toList());
   }
 
-  private static void requireChanged(boolean changed) { if (!changed) {
+  private static void requireChanged(boolean changed) {
+    if (!changed) {
       throw new InventoryConflictException(
           "", "The operation no longer awaits approval: it was approved, denied or has expired.");
     }

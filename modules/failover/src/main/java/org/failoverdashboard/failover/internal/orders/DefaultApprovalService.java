@@ -30,7 +30,6 @@ public final class DefaultApprovalService implements ApprovalService {
   private final EventEmitter emitter;
   private final DefaultOperationService.Dispatcher dispatcher;
 
-  
   public DefaultApprovalService(
       OperationService operationService,
       OperationReader reader,
@@ -128,7 +127,8 @@ public final class DefaultApprovalService implements ApprovalService {
   }
 
   /** Expires overdue requests. Called every second. */
-  public void expire() { store.expire(this::expired);
+  public void expire() {
+    store.expire(this::expired);
   }
 
   private DomainEvent expired(ApprovalStore.Expired expired) {

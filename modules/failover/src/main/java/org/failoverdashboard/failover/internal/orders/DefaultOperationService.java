@@ -48,7 +48,6 @@ public final class DefaultOperationService implements OperationService {
     Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
   }
 
-  
   public DefaultOperationService(
       Inventory inventory,
       OperationValidator check,
@@ -77,18 +76,25 @@ public final class DefaultOperationService implements OperationService {
   public UUID submit(
       Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
     try {
-      return submit(request, new IdempotentRequest(by, idempotencyKey, digest(request)), responsible, null);
+      return submit(
+          request, new IdempotentRequest(by, idempotencyKey, digest(request)), responsible, null);
     } catch (ControlDatabaseException failure) {
       throw request.kind() == Operation.Kind.FAILOVER ? withManualProcedure(failure) : failure;
     }
   }
 
   /** Submits an operation of a workflow, on behalf of the user who started the workflow. */
-  public Submission submitFor(OperationParent parent, Request request, Actor by, Set<String> responsible) {
-    return Submission.of(() -> submit(request, new IdempotentRequest(by, null, digest(request)), responsible, parent));
+  public Submission submitFor(
+      OperationParent parent, Request request, Actor by, Set<String> responsible) {
+    return Submission.of(() ->
+        submit(request, new IdempotentRequest(by, null, digest(request)), responsible, parent));
   }
 
-  private UUID submit(Request request, IdempotentRequest sender, Set<String> responsible, @Nullable OperationParent parent) {
+  private UUID submit(
+      Request request,
+      IdempotentRequest sender,
+      Set<String> responsible,
+      @Nullable OperationParent parent) {
     // This comes first, because a repeated request may no longer be valid.
     Optional<UUID> repeated = store.findRepeated(request, sender, parent);
     if (repeated.isPresent()) {
@@ -98,9 +104,11 @@ public final class DefaultOperationService implements OperationService {
     Checked checked = check(request, cluster);
     UUID id = emitter.newId();
     Risk risk = risk(request, cluster, checked, sender.by());
-    UUID stored = store.record(
-        new OperationStore.Entry(id, cluster, request, checked, sender, responsible, parent, risk),
-        events(id, request, cluster, checked, sender.by(), risk));
+    UUID stored =
+        store.record(
+            new OperationStore.Entry(
+                id, cluster, request, checked, sender, responsible, parent, risk),
+            events(id, request, cluster, checked, sender.by(), risk));
     dispatcher.dispatchNow();
     return stored;
   }
@@ -161,7 +169,7 @@ public final class DefaultOperationService implements OperationService {
 
   /** A failover is urgent, so its error explains the manual procedure. */
   private static ControlDatabaseException withManualProcedure(ControlDatabaseException failure) {
-return new ControlDatabaseException(
+    return new ControlDatabaseException(
         "The control database is unavailable, so no failover can start. If you cannot"
             + " wait, make sure that the former primary is stopped, then promote a standby"
             + " manually with pg_promote() or, under Patroni, patronictl failover. Load"

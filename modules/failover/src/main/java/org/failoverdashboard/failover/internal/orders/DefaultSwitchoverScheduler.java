@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * the window. A rolled-back one cancels the entry.
  */
 public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
-  
+
   private static final Actor RULE = Actor.rule("appointment");
   private static final Actor HOME = Actor.rule("home");
 
@@ -69,12 +69,14 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private final SwitchoverPermission switchoverPermission;
   private final ScheduledSwitchoverStore store;
   private final EventEmitter emitter;
-  
+
   private final Time time;
 
   private final StartedOperations started;
 
-  /** Knows the operations that this instance has started, even if the control database lost them. */
+  /**
+   * Knows the operations that this instance has started, even if the control database lost them.
+   */
   @FunctionalInterface
   public interface StartedOperations {
     boolean hasBegun(UUID operation);
@@ -107,7 +109,6 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       SwitchoverPermission switchoverPermission,
       ScheduledSwitchoverStore store,
       EventEmitter emitter,
-      
       Time time,
       StartedOperations started) {
     this.inventory = inventory;
@@ -120,7 +121,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     this.switchoverPermission = switchoverPermission;
     this.store = store;
     this.emitter = emitter;
-    
+
     this.time = time;
     this.started = started;
     this.lookedForHomecomings = time.nanoTime();
@@ -163,7 +164,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 "target", request.target() == null ? "" : request.target(),
                 "begins_at", request.at().toString(),
                 "ends_at", request.at().plus(request.window()).toString()));
-    return store.record(new ScheduledSwitchoverStore.Entry(id, cluster, request, sender, responsible), told);
+    return store.record(
+        new ScheduledSwitchoverStore.Entry(id, cluster, request, sender, responsible), told);
   }
 
   private void check(Request request) {
@@ -201,13 +203,27 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   }
 
   /** Returns false unless the switchover was in the expected state. */
-  private boolean cancel(ScheduledSwitchover scheduled, ScheduledSwitchover.State expected, Actor by, String reason, String outcome) {
-    DomainEvent event = emitter.event(scheduled.cluster(), "cluster.switchover_called_off", by, reason,
-        Map.of("appointment", scheduled.id().toString(), "begins_at", scheduled.beginsAt().toString()));
+  private boolean cancel(
+      ScheduledSwitchover scheduled,
+      ScheduledSwitchover.State expected,
+      Actor by,
+      String reason,
+      String outcome) {
+    DomainEvent event =
+        emitter.event(
+            scheduled.cluster(),
+            "cluster.switchover_called_off",
+            by,
+            reason,
+            Map.of(
+                "appointment",
+                scheduled.id().toString(),
+                "begins_at",
+                scheduled.beginsAt().toString()));
     return store.cancel(scheduled.id(), expected, outcome, event);
   }
 
-  private void cancelRolledBack(ScheduledSwitchover scheduledSwitchover)  {
+  private void cancelRolledBack(ScheduledSwitchover scheduledSwitchover) {
     Operation operation =
         Optional.ofNullable(scheduledSwitchover.operation())
             .flatMap(orders::operation)
@@ -227,23 +243,24 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   @Override
   public List<ScheduledSwitchover> all() {
-    return store.read(ScheduledSwitchoverStore.ALL).stream()
-        .map(this::withObstacle)
-        .toList();
+    return store.read(ScheduledSwitchoverStore.ALL).stream().map(this::withObstacle).toList();
   }
 
   /**
    * Submits due switchovers and cancels impossible ones, on the leader instance. Called every
    * second.
    */
-  public void reconcile()  {
+  public void reconcile() {
     if (!leadership.leading()) {
       barred.clear();
       refusals.clear();
       return;
     }
     long now = time.nanoTime();
-    store.reopen().forEach(reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
+    store
+        .reopen()
+        .forEach(
+            reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
     for (Stored undone : store.read(ScheduledSwitchoverStore.ROLLED_BACK)) {
       cancelRolledBack(undone.appointment());
     }
@@ -265,7 +282,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         // Scheduling connects to all servers, so skip it if the target is down.
         if (home != null && answers(seen, home.target())) {
           Submission.of(() -> schedule(home.request(), HOME, Set.of(), home.key()));
-}
+        }
       }
     }
   }
@@ -274,7 +291,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     return seen.observations().node(node.id()).flatMap(NodeObservations::current).isPresent();
   }
 
-  private void reconcile(Stored each, long now)  {
+  private void reconcile(Stored each, long now) {
     ScheduledSwitchover scheduledSwitchover = each.appointment();
     UUID order = kept.get(scheduledSwitchover.id());
     if (order != null && started.hasBegun(order)) {
@@ -290,7 +307,12 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         ScheduleDecision.of(
             each.window(), obstacleOrRefusal(each, now), bar, Duration.ofNanos(now - since));
     if (scheduleDecision.callOff() != null) {
-      cancel(scheduledSwitchover, ScheduledSwitchover.State.TO_COME, RULE, scheduleDecision.callOff(), scheduleDecision.callOff());
+      cancel(
+          scheduledSwitchover,
+          ScheduledSwitchover.State.TO_COME,
+          RULE,
+          scheduleDecision.callOff(),
+          scheduleDecision.callOff());
     }
     if (scheduleDecision.order()) {
       submit(each);
@@ -338,7 +360,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     return monitors
         .cluster(each.cluster())
         .flatMap(observed -> preview.obstacle(observed, Operation.Kind.SWITCHOVER, each.target()))
-.orElse(null);
+        .orElse(null);
   }
 
   /** Adds the current obstacle. */
@@ -353,10 +375,20 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   private void submit(Stored stored) {
     ScheduledSwitchover scheduled = stored.appointment();
-    UUID operation = orders.submitFor(
-        new OperationParent(OperationParent.Type.SCHEDULE, scheduled.id(), stored.attempt() + 1),
-        new OperationService.Request(scheduled.cluster(), Operation.Kind.SWITCHOVER, scheduled.target(), List.of(), scheduled.reason()),
-        scheduled.orderedBy(), stored.responsible()).id();
+    UUID operation =
+        orders
+            .submitFor(
+                new OperationParent(
+                    OperationParent.Type.SCHEDULE, scheduled.id(), stored.attempt() + 1),
+                new OperationService.Request(
+                    scheduled.cluster(),
+                    Operation.Kind.SWITCHOVER,
+                    scheduled.target(),
+                    List.of(),
+                    scheduled.reason()),
+                scheduled.orderedBy(),
+                stored.responsible())
+            .id();
     if (operation != null) {
       kept.put(scheduled.id(), operation);
     }

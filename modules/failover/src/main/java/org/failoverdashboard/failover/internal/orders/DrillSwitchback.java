@@ -40,15 +40,19 @@ public final class DrillSwitchback {
                     where name = ? and token = ? and expires_at > clock_timestamp())
         and not exists (select from failover later
                         where later.cluster_id = drill.cluster_id and later.term > failover.term)
-        and\s""" + IS_LATEST;
+        and\s\
+      """
+          + IS_LATEST;
 
-  private record Switchback(UUID drill, OperationService.Request request, Actor by, Set<String> responsible) {}
+  private record Switchback(
+      UUID drill, OperationService.Request request, Actor by, Set<String> responsible) {}
 
   private final AuditedDatabase database;
   private final DefaultOperationService operations;
   private final Leadership leadership;
 
-  public DrillSwitchback(AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
+  public DrillSwitchback(
+      AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
     this.database = database;
     this.operations = operations;
     this.leadership = leadership;
@@ -63,8 +67,10 @@ public final class DrillSwitchback {
     if (!leadership.leading()) {
       return;
     }
-    String[] skipped = preparing.stream().map(node -> node.value().toString()).toArray(String[]::new);
-    for (Switchback due : database.list(DUE, DrillSwitchback::read, skipped, LeaderLease.NAME, leadership.token())) {
+    String[] skipped =
+        preparing.stream().map(node -> node.value().toString()).toArray(String[]::new);
+    for (Switchback due :
+        database.list(DUE, DrillSwitchback::read, skipped, LeaderLease.NAME, leadership.token())) {
       OperationParent parent = new OperationParent(OperationParent.Type.DRILL, due.drill(), 1);
       operations.submitFor(parent, due.request(), due.by(), due.responsible());
     }
@@ -73,7 +79,10 @@ public final class DrillSwitchback {
   private static Switchback read(ResultSet row) throws SQLException {
     return new Switchback(
         row.getObject("id", UUID.class),
-        new OperationService.Request(row.getString("cluster"), Operation.Kind.DRILL, row.getString("former_primary"),
+        new OperationService.Request(
+            row.getString("cluster"),
+            Operation.Kind.DRILL,
+            row.getString("former_primary"),
             List.of((String[]) row.getArray("lifts").getArray()),
             Submission.reason("back after the drill", row.getString("reason"))),
         new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),

@@ -60,14 +60,17 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     if (successor != null) {
       return ClusterSwitchoverRules.decide(
           snapshot,
-          managerStatus( cluster),
-          new Side(seen(successor).observations(), managerStatus( successor)));
+          managerStatus(cluster),
+          new Side(seen(successor).observations(), managerStatus(successor)));
     }
     if (request.kind() == Operation.Kind.FAILOVER && managerClient.manages(cluster.id())) {
-      return PatroniRules.decide(snapshot, DecisionOutcome.FAIL_OVER, target, managerStatus(cluster));
+      return PatroniRules.decide(
+          snapshot, DecisionOutcome.FAIL_OVER, target, managerStatus(cluster));
     }
     return switch (request.kind()) {
-      case SWITCHOVER, DRILL -> switchover(snapshot, request.kind(), target, request.lifts(), () -> readiness(seen, request));
+      case SWITCHOVER, DRILL ->
+          switchover(
+              snapshot, request.kind(), target, request.lifts(), () -> readiness(seen, request));
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
           ReadinessRules.permitted(
@@ -82,8 +85,10 @@ public final class OperationPreview implements DefaultOperationService.Preview {
   }
 
   /** Decides on a switchover or drill from the cached readiness, with these regions closed. */
-  public Decision forecast(ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target, Set<String> closed) {
-    return switchover(snapshot(observed, closed), kind, target, List.of(), () -> cachedReadiness(observed));
+  public Decision forecast(
+      ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target, Set<String> closed) {
+    return switchover(
+        snapshot(observed, closed), kind, target, List.of(), () -> cachedReadiness(observed));
   }
 
   /** Predicts the automatic failover of a lost primary, with these regions closed. */
@@ -95,19 +100,30 @@ public final class OperationPreview implements DefaultOperationService.Preview {
    * Returns why a workflow's switchover or drill would be refused now. It contacts no server, so
    * Patroni may still refuse.
    */
-  public Optional<String> obstacle(ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target) {
-    Decision decision = kind == Operation.Kind.DRILL
-        ? forecast(observed, kind, target, snapshotFactory.closed())
-        : SwitchoverRules.decide(snapshotFactory.snapshot(observed).ifLeading(), target, cachedReadiness(observed));
-    return decision.outcome() == DecisionOutcome.SWITCH_OVER ? Optional.empty() : Optional.of(decision.reason());
+  public Optional<String> obstacle(
+      ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target) {
+    Decision decision =
+        kind == Operation.Kind.DRILL
+            ? forecast(observed, kind, target, snapshotFactory.closed())
+            : SwitchoverRules.decide(
+                snapshotFactory.snapshot(observed).ifLeading(), target, cachedReadiness(observed));
+    return decision.outcome() == DecisionOutcome.SWITCH_OVER
+        ? Optional.empty()
+        : Optional.of(decision.reason());
   }
 
-  private Decision switchover(DecisionSnapshot snapshot, Operation.Kind kind, @Nullable NodeId target, List<String> overrides, Supplier<Readiness> readiness) {
+  private Decision switchover(
+      DecisionSnapshot snapshot,
+      Operation.Kind kind,
+      @Nullable NodeId target,
+      List<String> overrides,
+      Supplier<Readiness> readiness) {
     Cluster cluster = snapshot.observations().cluster();
     if (managerClient.manages(cluster.id())) {
       return kind == Operation.Kind.DRILL
           ? PatroniRules.drill(snapshot, managerClient.manager(cluster.id()))
-          : PatroniRules.decide(snapshot, DecisionOutcome.SWITCH_OVER, target, managerStatus(cluster));
+          : PatroniRules.decide(
+              snapshot, DecisionOutcome.SWITCH_OVER, target, managerStatus(cluster));
     }
     return kind == Operation.Kind.DRILL
         ? SwitchoverRules.drill(snapshot, target, readiness.get(), overrides)

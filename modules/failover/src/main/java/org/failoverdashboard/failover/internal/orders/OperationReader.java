@@ -112,8 +112,12 @@ public final class OperationReader {
   }
 
   private List<Operation> read(String sql, Object... parameters) {
-    return database.call(connection -> Sql.list(connection, sql,
-          row -> operation(row, steps(connection, row.getObject("id", UUID.class))), parameters));
+    return database.call(connection ->
+        Sql.list(
+            connection,
+            sql,
+            row -> operation(row, steps(connection, row.getObject("id", UUID.class))),
+            parameters));
   }
 
   private static List<Operation.Step> steps(Connection connection, UUID id) throws SQLException {

@@ -42,8 +42,15 @@ public final class OperationStore {
    * @param parent null for a client's request
    * @param risk null if no approval is required
    */
-  record Entry(UUID id, Cluster cluster, OperationService.Request request, OperationValidator.Checked checked,
-      IdempotentRequest sender, Set<String> responsible, @Nullable OperationParent parent, @Nullable Risk risk) {}
+  record Entry(
+      UUID id,
+      Cluster cluster,
+      OperationService.Request request,
+      OperationValidator.Checked checked,
+      IdempotentRequest sender,
+      Set<String> responsible,
+      @Nullable OperationParent parent,
+      @Nullable Risk risk) {}
 
   /**
    * What can be lost.
@@ -68,41 +75,61 @@ public final class OperationStore {
   /**
    * Stores an operation and its events atomically. Returns the existing id for a repeated request.
    *
-   * @throws InventoryConflictException if the key was used for another request, or {@link Admission} rejects it
+   * @throws InventoryConflictException if the key was used for another request, or {@link
+   *     Admission} rejects it
    */
   UUID record(Entry entry, List<DomainEvent> events) {
-    return database.insertOnce(entry.id(), events, connection -> {
-      Admission.lock(connection, entry.cluster().id());
-      Optional<UUID> repeated = findRepeated(connection, entry.request(), entry.sender(), entry.parent());
-      if (repeated.isPresent()) {
-        return repeated.get();
-      }
-      Admission.check(connection, entry);
-      insert(connection, entry);
-      return entry.id();
-    });
+    return database.insertOnce(
+        entry.id(),
+        events,
+        connection -> {
+          Admission.lock(connection, entry.cluster().id());
+          Optional<UUID> repeated =
+              findRepeated(connection, entry.request(), entry.sender(), entry.parent());
+          if (repeated.isPresent()) {
+            return repeated.get();
+          }
+          Admission.check(connection, entry);
+          insert(connection, entry);
+          return entry.id();
+        });
   }
 
-  Optional<UUID> findRepeated(OperationService.Request request, IdempotentRequest sender, @Nullable OperationParent parent) {
+  Optional<UUID> findRepeated(
+      OperationService.Request request,
+      IdempotentRequest sender,
+      @Nullable OperationParent parent) {
     return database.call(connection -> findRepeated(connection, request, sender, parent));
   }
 
-  private static Optional<UUID> findRepeated(Connection connection, OperationService.Request request, IdempotentRequest sender, @Nullable OperationParent parent) throws SQLException {
+  private static Optional<UUID> findRepeated(
+      Connection connection,
+      OperationService.Request request,
+      IdempotentRequest sender,
+      @Nullable OperationParent parent)
+      throws SQLException {
     return parent == null
         ? sender.findIn(connection, "operation")
-        : Optional.ofNullable(Sql.first(connection,
-            """
-            select operation.id from operation join cluster on cluster.id = cluster_id
-            where parent_id = ? and cluster.name = ? and attempt = ?
-            """,
-            row -> row.getObject(1, UUID.class), parent.id(), request.cluster(), parent.attempt()));
+        : Optional.ofNullable(
+            Sql.first(
+                connection,
+                """
+                select operation.id from operation join cluster on cluster.id = cluster_id
+                where parent_id = ? and cluster.name = ? and attempt = ?
+                """,
+                row -> row.getObject(1, UUID.class),
+                parent.id(),
+                request.cluster(),
+                parent.attempt()));
   }
 
   private static void insert(Connection connection, Entry entry) throws SQLException {
     Risk risk = entry.risk();
     Cluster successor = entry.checked().successor();
     OperationParent parent = entry.parent();
-    Sql.update(connection, INSERT,
+    Sql.update(
+        connection,
+        INSERT,
         entry.id(),
         entry.cluster().id().value(),
         entry.request().kind().name(),

@@ -85,7 +85,10 @@ public final class ScheduledSwitchoverStore {
 
   /** Returns no row if the switchover was canceled, or its window is not open. */
   static final String SUBMIT =
-      MARK_SUBMITTED + "and begins_at <= clock_timestamp() and clock_timestamp() < " + LAST + " returning id";
+      MARK_SUBMITTED
+          + "and begins_at <= clock_timestamp() and clock_timestamp() < "
+          + LAST
+          + " returning id";
 
   /**
    * Reopens a switchover whose operation was refused or expired, unless the cluster has a later
@@ -107,7 +110,8 @@ public final class ScheduledSwitchoverStore {
       where (appointment.id, appointment.attempt, appointment.ended_as)
         = (refused.id, refused.attempt, refused.ended_as)
       returning appointment.id, coalesce(operation_outcome, 'no leader instance started it')
-      """.formatted(SELECT);
+      """
+          .formatted(SELECT);
 
   private static final String CANCEL =
       """
@@ -123,7 +127,12 @@ public final class ScheduledSwitchoverStore {
   }
 
   /** A switchover to store. */
-  record Entry(UUID id, Cluster cluster, SwitchoverScheduler.Request request, IdempotentRequest sender, Set<String> responsible) {}
+  record Entry(
+      UUID id,
+      Cluster cluster,
+      SwitchoverScheduler.Request request,
+      IdempotentRequest sender,
+      Set<String> responsible) {}
 
   /**
    * A stored switchover.
@@ -150,28 +159,39 @@ public final class ScheduledSwitchoverStore {
   UUID record(Entry entry, DomainEvent event) {
     Cluster cluster = entry.cluster();
     SwitchoverScheduler.Request request = entry.request();
-    return database.insertOnce(entry.id(), List.of(event), connection -> {
-      Admission.lock(connection, cluster.id());
-      Optional<UUID> repeated = entry.sender().findIn(connection, TABLE);
-      if (repeated.isPresent()) {
-        return repeated.get();
-      }
-      Admission.rejectIfFound(connection, "A switchover of " + cluster.name() + " is already scheduled. Cancel it first.",
-          "select id from appointment where cluster_id = ? and ended_at is null", cluster.id().value());
-      Sql.update(connection, INSERT,
+    return database.insertOnce(
         entry.id(),
-        cluster.id().value(),
-        Optional.ofNullable(request.target()).flatMap(cluster::node).map(node -> node.id().value()).orElse(null),
-        ReasonValidator.stripped(request.reason()),
-        entry.sender().by().kind(),
-        entry.sender().by().name(),
-        entry.responsible().toArray(String[]::new),
-        request.at(),
-        request.at().plus(request.window()),
-        entry.sender().key(),
-        entry.sender().digest());
-      return entry.id();
-    });
+        List.of(event),
+        connection -> {
+          Admission.lock(connection, cluster.id());
+          Optional<UUID> repeated = entry.sender().findIn(connection, TABLE);
+          if (repeated.isPresent()) {
+            return repeated.get();
+          }
+          Admission.rejectIfFound(
+              connection,
+              "A switchover of " + cluster.name() + " is already scheduled. Cancel it first.",
+              "select id from appointment where cluster_id = ? and ended_at is null",
+              cluster.id().value());
+          Sql.update(
+              connection,
+              INSERT,
+              entry.id(),
+              cluster.id().value(),
+              Optional.ofNullable(request.target())
+                  .flatMap(cluster::node)
+                  .map(node -> node.id().value())
+                  .orElse(null),
+              ReasonValidator.stripped(request.reason()),
+              entry.sender().by().kind(),
+              entry.sender().by().name(),
+              entry.responsible().toArray(String[]::new),
+              request.at(),
+              request.at().plus(request.window()),
+              entry.sender().key(),
+              entry.sender().digest());
+          return entry.id();
+        });
   }
 
   /** Marks it as submitted again after the control database lost that change. */
@@ -219,6 +239,7 @@ public final class ScheduledSwitchoverStore {
         new ClusterId(row.getObject("cluster_id", UUID.class)),
         target == null ? null : new NodeId(target),
         Set.of((String[]) row.getArray("responsible").getArray()),
-        Window.valueOf(row.getString("its_window")), row.getLong("attempt"));
+        Window.valueOf(row.getString("its_window")),
+        row.getLong("attempt"));
   }
 }

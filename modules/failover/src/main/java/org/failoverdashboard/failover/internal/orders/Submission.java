@@ -23,7 +23,9 @@ public record Submission(@Nullable UUID id, String rejection) {
   public static Submission of(Supplier<UUID> request) {
     try {
       return new Submission(request.get(), "");
-    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException rejected) {
+    } catch (InventoryConflictException
+        | InvalidInputException
+        | NotInInventoryException rejected) {
       LOG.log(Level.DEBUG, rejected.getMessage());
       return new Submission(null, String.valueOf(rejected.getMessage()));
     }

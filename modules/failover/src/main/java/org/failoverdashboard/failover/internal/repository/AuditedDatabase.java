@@ -49,41 +49,54 @@ public final class AuditedDatabase {
   }
 
   /** Runs a transaction whose result determines its events. */
-  public <T> T commit(Transactions.Work<T, RuntimeException> work, Function<T, List<DomainEvent>> eventsOf) {
+  public <T> T commit(
+      Transactions.Work<T, RuntimeException> work, Function<T, List<DomainEvent>> eventsOf) {
     List<DomainEvent> events = new ArrayList<>();
-    T committed = unchecked(() -> Transactions.call(source, connection -> {
-      T result = work.apply(connection);
-      events.addAll(eventsOf.apply(result));
-      append(connection, events);
-      return result;
-    }));
+    T committed =
+        unchecked(() ->
+            Transactions.call(
+                source,
+                connection -> {
+                  T result = work.apply(connection);
+                  events.addAll(eventsOf.apply(result));
+                  append(connection, events);
+                  return result;
+                }));
     events.forEach(emitter::publish);
     return committed;
   }
 
   /** Runs an insert that returns another id, without events, if the request is a repetition. */
-  public UUID insertOnce(UUID id, List<DomainEvent> events, Transactions.Work<UUID, RuntimeException> insert) {
+  public UUID insertOnce(
+      UUID id, List<DomainEvent> events, Transactions.Work<UUID, RuntimeException> insert) {
     return commit(insert, stored -> stored.equals(id) ? events : List.of());
   }
 
   /** Returns false, and stores no event, if the statement changes no row. */
   public boolean change(DomainEvent event, String sql, @Nullable Object... parameters) {
-    return commit(connection -> Sql.update(connection, sql, parameters) > 0, changed -> changed ? List.of(event) : List.of());
+    return commit(
+        connection -> Sql.update(connection, sql, parameters) > 0,
+        changed -> changed ? List.of(event) : List.of());
   }
 
   /**
    * Like {@link #change}, but never waits for the event store while it holds a lock, such as one on
    * the lease. Using both methods on one row can deadlock.
    */
-  public boolean changeAfterEvents(List<DomainEvent> events, String sql, @Nullable Object... parameters) {
-    boolean changed = unchecked(() -> Transactions.call(source, connection -> {
-      append(connection, events);
-      if (Sql.update(connection, sql, parameters) > 0) {
-        return true;
-      }
-      connection.rollback();
-      return false;
-    }));
+  public boolean changeAfterEvents(
+      List<DomainEvent> events, String sql, @Nullable Object... parameters) {
+    boolean changed =
+        unchecked(() ->
+            Transactions.call(
+                source,
+                connection -> {
+                  append(connection, events);
+                  if (Sql.update(connection, sql, parameters) > 0) {
+                    return true;
+                  }
+                  connection.rollback();
+                  return false;
+                }));
     if (changed) {
       events.forEach(emitter::publish);
     }

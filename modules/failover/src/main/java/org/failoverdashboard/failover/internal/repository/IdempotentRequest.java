@@ -24,15 +24,21 @@ public record IdempotentRequest(Actor by, @Nullable String key, String digest) {
   public Optional<UUID> findIn(Connection connection, String table) throws SQLException {
     return key == null
         ? Optional.empty()
-        : Optional.ofNullable(Sql.first(connection,
-            "select id, request_digest from " + table + " where ordered_kind = ? and ordered_by = ? and idempotency_key = ?",
-            row -> {
-              if (!row.getString(2).equals(digest)) {
-                throw new InventoryConflictException(
-                    "Idempotency-Key", "This key was used for another request. Use a new key.");
-              }
-              return row.getObject(1, UUID.class);
-            },
-            by.kind(), by.name(), key));
+        : Optional.ofNullable(
+            Sql.first(
+                connection,
+                "select id, request_digest from "
+                    + table
+                    + " where ordered_kind = ? and ordered_by = ? and idempotency_key = ?",
+                row -> {
+                  if (!row.getString(2).equals(digest)) {
+                    throw new InventoryConflictException(
+                        "Idempotency-Key", "This key was used for another request. Use a new key.");
+                  }
+                  return row.getObject(1, UUID.class);
+                },
+                by.kind(),
+                by.name(),
+                key));
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ExitCodes;
 import org.failoverdashboard.common.SingletonBean;
@@ -56,7 +56,7 @@ final class Watchdog implements InstanceProgress {
       FailoverAssembly failover,
       ControlDatabase database,
       InstanceHeartbeat heartbeat,
-      @ConfigProperty(name = "server.output.dir") String outputDirectory,
+      @Setting.Value(Setting.OUTPUT_DIRECTORY) String outputDirectory,
       Time time) {
     this.probes = probes;
     this.failover = failover.runner();

@@ -226,24 +226,26 @@ abstract class MovedClusters extends ThreeClusters {
             },
             new OperationStore(audited),
             new OperationReader(audited),
-            emitter, () -> {});
-ManagerClient manager = new Away();
-OperationPreview preview = new OperationPreview(watching, snapshotFactory, PreflightChecks.NONE, manager);
+            emitter,
+            () -> {});
+    ManagerClient manager = new Away();
+    OperationPreview preview =
+        new OperationPreview(watching, snapshotFactory, PreflightChecks.NONE, manager);
     moves =
         new DefaultRegionMoveService(
-            inventory,
-            watching,
-            snapshotFactory,
-            preview, manager, store, emitter);
+            inventory, watching, snapshotFactory, preview, manager, store, emitter);
     schedule =
         new RegionMoveExecutor(
             moves,
-            store, operations, preview,
+            store,
+            operations,
+            preview,
             inventory,
             watching,
             snapshotFactory,
             PreflightChecks.NONE,
-            Set::of, watching);
+            Set::of,
+            watching);
   }
 
   private ClusterObserved seen(int number) {

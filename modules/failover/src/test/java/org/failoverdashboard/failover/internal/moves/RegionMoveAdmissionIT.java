@@ -56,8 +56,12 @@ class RegionMoveAdmissionIT extends MovedClusters {
     UUID move = begin(Kind.EVACUATE);
     moves.setPaused(move, true, ANN);
 
-    Submission submission = operations.submitFor(new OperationParent(OperationParent.Type.MOVE, move, 1),
-        new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "racks"), ANN, Set.of());
+    Submission submission =
+        operations.submitFor(
+            new OperationParent(OperationParent.Type.MOVE, move, 1),
+            new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "racks"),
+            ANN,
+            Set.of());
 
     assertThat(submission.rejection()).contains("paused or canceled");
     assertThat(operations.page(null, 10)).isEmpty();
@@ -65,7 +69,12 @@ class RegionMoveAdmissionIT extends MovedClusters {
 
   @Test
   void formerLeaderDoesNotFailBackALaterEvacuation() throws SQLException {
-    UUID drill = moves.begin(new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true), ANN, Set.of("ann"), null);
+    UUID drill =
+        moves.begin(
+            new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true),
+            ANN,
+            Set.of("ann"),
+            null);
     RegionMoveStore.Stored staleRead = move(drill);
     moves.failBack(staleRead);
     assertThat(store.closed()).isEmpty();

@@ -243,7 +243,9 @@ class RegionMoveStoreIT extends ThreeClusters {
         "eu",
         List.of("eu"),
         "new racks",
-        new IdempotentRequest(ANN, key, kind.name()), Set.of("ann"), null,
+        new IdempotentRequest(ANN, key, kind.name()),
+        Set.of("ann"),
+        null,
         homes);
   }
 

@@ -28,7 +28,7 @@ abstract class ThreeClusters {
 
   PGSimpleDataSource database;
   AuditedDatabase audited;
-RegionMoveStore store;
+  RegionMoveStore store;
   private ControlPostgres control;
 
   @BeforeAll
@@ -36,7 +36,11 @@ RegionMoveStore store;
     control = new ControlPostgres(directory);
     database = control.dataSource();
     SystemTime time = new SystemTime();
-    audited = new AuditedDatabase(database, (_, _) -> {}, new EventEmitter(_ -> {}, new UuidV7(time, new SecureRandom()), time));
+    audited =
+        new AuditedDatabase(
+            database,
+            (_, _) -> {},
+            new EventEmitter(_ -> {}, new UuidV7(time, new SecureRandom()), time));
     store = new RegionMoveStore(audited);
   }
 

@@ -86,7 +86,8 @@ class AppointmentsIT extends LeaderClusterFixture {
     assertThat(store.read(ScheduledSwitchoverStore.OPEN)).isEmpty();
     assertThat(store.read(ScheduledSwitchoverStore.ONE, early).getFirst().appointment().operation())
         .isEqualTo(order);
-    assertThat(store.cancel(early, ScheduledSwitchover.State.TO_COME, "too late", told())).isFalse();
+    assertThat(store.cancel(early, ScheduledSwitchover.State.TO_COME, "too late", told()))
+        .isFalse();
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
 
     UUID late = appointment(store, -10, 0);
@@ -104,7 +105,8 @@ class AppointmentsIT extends LeaderClusterFixture {
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("is already scheduled");
 
-    assertThat(store.cancel(id, ScheduledSwitchover.State.TO_COME, "no kernel yet", told())).isTrue();
+    assertThat(store.cancel(id, ScheduledSwitchover.State.TO_COME, "no kernel yet", told()))
+        .isTrue();
 
     assertThat(keep(id)).isNull();
     assertThat(orders().page(null, 10)).isEmpty();
@@ -134,7 +136,8 @@ class AppointmentsIT extends LeaderClusterFixture {
     UUID byUser = scheduler.schedule(request, Actor.person("home"), Set.of("home"), "key");
     scheduler.cancel(byUser, ADMIN, "not tonight");
 
-    assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key")).isNotEqualTo(byUser);
+    assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key"))
+        .isNotEqualTo(byUser);
   }
 
   @Test
@@ -342,11 +345,27 @@ class AppointmentsIT extends LeaderClusterFixture {
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
     FakeLeaderInstance nobody = () -> watched;
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-    SnapshotFactory snapshots = new SnapshotFactory(nobody, new ReadyDatabase(), lease, new JdbcVoteStore(database, "here"),
-            new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time), time);
-    return new DefaultSwitchoverScheduler(new FixedInventory(known()), nobody, snapshots,
-        new OperationPreview(nobody, snapshots, PreflightChecks.NONE, ManagerClient.NONE), ManagerClient.NONE, lease, orders(),
-        switchoverPermission, new ScheduledSwitchoverStore(audited()), emitter, this.time, begun::contains);
+    SnapshotFactory snapshots =
+        new SnapshotFactory(
+            nobody,
+            new ReadyDatabase(),
+            lease,
+            new JdbcVoteStore(database, "here"),
+            new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time),
+            time);
+    return new DefaultSwitchoverScheduler(
+        new FixedInventory(known()),
+        nobody,
+        snapshots,
+        new OperationPreview(nobody, snapshots, PreflightChecks.NONE, ManagerClient.NONE),
+        ManagerClient.NONE,
+        lease,
+        orders(),
+        switchoverPermission,
+        new ScheduledSwitchoverStore(audited()),
+        emitter,
+        this.time,
+        begun::contains);
   }
 
   /**
@@ -358,8 +377,15 @@ class AppointmentsIT extends LeaderClusterFixture {
         new ScheduledSwitchoverStore.Entry(
             new UuidV7(new SystemTime(), new SecureRandom()).next(),
             known(),
-            new SwitchoverScheduler.Request("orders", "heir", now.plus(Duration.ofMinutes(from)), Duration.ofMinutes(to - from), "a new kernel"),
-    new IdempotentRequest(ADMIN, null, "digest"), Set.of("admin")), told());
+            new SwitchoverScheduler.Request(
+                "orders",
+                "heir",
+                now.plus(Duration.ofMinutes(from)),
+                Duration.ofMinutes(to - from),
+                "a new kernel"),
+            new IdempotentRequest(ADMIN, null, "digest"),
+            Set.of("admin")),
+        told());
   }
 
   private static DomainEvent told() {
@@ -369,6 +395,12 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   private @Nullable UUID keep(UUID appointment) {
-    return orders().submitFor(new OperationParent(OperationParent.Type.SCHEDULE, appointment, 1), switchover("heir", "a new kernel"), ADMIN, Set.of("admin")).id();
+    return orders()
+        .submitFor(
+            new OperationParent(OperationParent.Type.SCHEDULE, appointment, 1),
+            switchover("heir", "a new kernel"),
+            ADMIN,
+            Set.of("admin"))
+        .id();
   }
 }

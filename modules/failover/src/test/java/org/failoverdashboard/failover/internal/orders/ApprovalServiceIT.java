@@ -252,12 +252,23 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   private DefaultApprovalService approvals() {
-    return new DefaultApprovalService(orders(), new OperationReader(audited()), new ApprovalStore(audited()), emitter(), () -> {});
+    return new DefaultApprovalService(
+        orders(),
+        new OperationReader(audited()),
+        new ApprovalStore(audited()),
+        emitter(),
+        () -> {});
   }
 
   private DefaultOperationService orders() {
-    return new DefaultOperationService(new FixedInventory(ORDERS), new OperationValidator(Set.of("cool-down")),
-        (cluster, request, checked, by) -> decision(), new OperationStore(audited()), new OperationReader(audited()), emitter(), () -> {});
+    return new DefaultOperationService(
+        new FixedInventory(ORDERS),
+        new OperationValidator(Set.of("cool-down")),
+        (cluster, request, checked, by) -> decision(),
+        new OperationStore(audited()),
+        new OperationReader(audited()),
+        emitter(),
+        () -> {});
   }
 
   private AuditedDatabase audited() {

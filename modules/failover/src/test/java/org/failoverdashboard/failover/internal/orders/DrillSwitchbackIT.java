@@ -102,7 +102,8 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   void skipsClustersOfARegionDrill() throws SQLException, FailoverLogException {
     OperationParent move = new OperationParent(OperationParent.Type.MOVE, regionDrill(), 1);
     Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
-    complete(claim(Objects.requireNonNull(orders().submitFor(move, request, ADMIN, Set.of()).id())));
+    complete(
+        claim(Objects.requireNonNull(orders().submitFor(move, request, ADMIN, Set.of()).id())));
     control.execute("update failover set rejoined_at = clock_timestamp()");
 
     drills().submitDue(Set.of());
@@ -115,10 +116,13 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
 
   private UUID regionDrill() throws SQLException {
     UUID move = UUID.randomUUID();
-    Sql.update(database, """
+    Sql.update(
+        database,
+        """
         insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by, request_digest)
         values (?, 'EVACUATE', true, 'eu', '{eu}', 'to see it', 'person', 'admin', 'd')
-        """, move);
+        """,
+        move);
     return move;
   }
 
@@ -136,7 +140,16 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   private DrillSwitchback drills() {
-    Cluster afterDrill = new Cluster(new ClusterId(CLUSTER), "orders", Policy.FASTEST, List.of(old, heir), 1, heir.id(), false, 0);
+    Cluster afterDrill =
+        new Cluster(
+            new ClusterId(CLUSTER),
+            "orders",
+            Policy.FASTEST,
+            List.of(old, heir),
+            1,
+            heir.id(),
+            false,
+            0);
     return new DrillSwitchback(audited(), orders(afterDrill), lease);
   }
 }

@@ -38,30 +38,47 @@ class OperationParentMigrationIT {
   /** During a rolling upgrade, the earlier release also writes after the migration. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void linksOnlyTheOperationsOfWorkflows(boolean migrateFirst, @TempDir Path directory) throws SQLException {
+  void linksOnlyTheOperationsOfWorkflows(boolean migrateFirst, @TempDir Path directory)
+      throws SQLException {
     try (ControlPostgres control = new ControlPostgres(directory)) {
       control.execute("create database earlier");
       PGSimpleDataSource database = control.dataSource();
       database.setDatabaseName("earlier");
-      Flyway.configure().dataSource(database).target(migrateFirst ? "latest" : "341").load().migrate();
-      Transactions.run(database, connection -> {
-        insertWorkflows(connection);
-        insertOperations(connection);
-        Sql.update(connection, "update appointment set ended_at = now(), ended_as = 'KEPT' where id = ?", SCHEDULE);
-      });
+      Flyway.configure()
+          .dataSource(database)
+          .target(migrateFirst ? "latest" : "341")
+          .load()
+          .migrate();
+      Transactions.run(
+          database,
+          connection -> {
+            insertWorkflows(connection);
+            insertOperations(connection);
+            Sql.update(
+                connection,
+                "update appointment set ended_at = now(), ended_as = 'KEPT' where id = ?",
+                SCHEDULE);
+          });
 
       Flyway.configure().dataSource(database).load().migrate();
 
       Map<UUID, String> parents = new HashMap<>();
-      Sql.each(database, "select id, concat_ws(' ', parent_type, parent_id, attempt) from operation where not needs_link",
+      Sql.each(
+          database,
+          "select id, concat_ws(' ', parent_type, parent_id, attempt) from operation where not needs_link",
           row -> parents.put(row.getObject(1, UUID.class), row.getString(2)));
       assertThat(parents).containsExactlyInAnyOrderEntriesOf(expectedParents);
-      assertThat(Sql.list(database, "select attempt from appointment order by id", row -> row.getInt(1))).containsExactly(1, 0);
+      assertThat(
+              Sql.list(
+                  database, "select attempt from appointment order by id", row -> row.getInt(1)))
+          .containsExactly(1, 0);
     }
   }
 
   private static void insertWorkflows(Connection connection) throws SQLException {
-    Sql.execute(connection, """
+    Sql.execute(
+        connection,
+        """
         insert into region values ('eu', 'Eu', 0, 0, 'eu', 0);
         insert into cluster (id, name, policy) values ('%1$s', 'orders', '{}');
         insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user, db_name, password_reference)
@@ -72,12 +89,17 @@ class OperationParentMigrationIT {
         insert into appointment (id, cluster_id, reason, ordered_kind, ordered_by, begins_at, ends_at, request_digest, ended_at, ended_as)
         values ('%4$s', '%1$s', 'kernel', 'person', 'ann', now(), now() + interval '1 h', '', now(), 'CALLED_OFF'),
                ('%5$s', '%1$s', 'kernel', 'person', 'ann', now(), now() + interval '1 h', '', null, null)
-        """.formatted(CLUSTER, NODE, MOVE, SCHEDULE, PENDING_SCHEDULE));
+        """
+            .formatted(CLUSTER, NODE, MOVE, SCHEDULE, PENDING_SCHEDULE));
     JobStep step = StepAction.SWITCHOVER.on("standby").in(StepState.RUNNING, STEP_START);
-    Sql.update(connection, """
+    Sql.update(
+        connection,
+        """
         insert into maintenance_job (id, cluster_id, request, progress, ordered_kind, ordered_by, request_digest)
         values (?, ?, ?::jsonb, ?::jsonb, 'person', 'ann', '')
-        """, JOB, CLUSTER,
+        """,
+        JOB,
+        CLUSTER,
         json(new JobRequest(JobKind.RESTART, "upgrade", null, false, false, false, List.of())),
         json(new JobProgress("primary", "primary", List.of(step), null, false, "", null)));
   }
@@ -91,11 +113,23 @@ class OperationParentMigrationIT {
     insert(connection, "bob", moveKey + 3, evacuating, null, "");
     insert(connection, "ann", moveKey + 4, evacuating, null, "");
 
-    insert(connection, "ann", JOB + "/" + STEP_START, "upgrade", NODE, "JOB " + JOB + " " + STEP_START.toEpochMilli());
+    insert(
+        connection,
+        "ann",
+        JOB + "/" + STEP_START,
+        "upgrade",
+        NODE,
+        "JOB " + JOB + " " + STEP_START.toEpochMilli());
     insert(connection, "bob", JOB + "/" + STEP_START, "upgrade", NODE, "");
     insert(connection, "ann", JOB + "/not a time", "upgrade", NODE, "");
 
-    insert(connection, "ann", "appointment " + SCHEDULE, "kernel", null, "SCHEDULE " + SCHEDULE + " 1");
+    insert(
+        connection,
+        "ann",
+        "appointment " + SCHEDULE,
+        "kernel",
+        null,
+        "SCHEDULE " + SCHEDULE + " 1");
     insert(connection, "bob", "appointment " + SCHEDULE, "kernel", null, "");
     insert(connection, "ann", "appointment " + PENDING_SCHEDULE, "kernel", null, "");
 
@@ -103,19 +137,39 @@ class OperationParentMigrationIT {
     insert(connection, "ann", "back-of-" + drill, "practice", null, "");
     UUID switchback = new UUID(3, 1);
     expectedParents.put(switchback, "DRILL " + drill + " 1");
-    Sql.update(connection, """
+    Sql.update(
+        connection,
+        """
         insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at, request_digest)
         values (?, ?, 'DRILL', 'back after the drill: practice', 'person', 'ann', now(), ?)
-        """, switchback, CLUSTER, "back-of-" + drill);
+        """,
+        switchback,
+        CLUSTER,
+        "back-of-" + drill);
   }
 
-  private UUID insert(Connection connection, String user, String key, String reason, @Nullable UUID target, String expectedParent) throws SQLException {
+  private UUID insert(
+      Connection connection,
+      String user,
+      String key,
+      String reason,
+      @Nullable UUID target,
+      String expectedParent)
+      throws SQLException {
     UUID id = new UUID(2, expectedParents.size());
     expectedParents.put(id, expectedParent);
-    Sql.update(connection, """
+    Sql.update(
+        connection,
+        """
         insert into operation (id, cluster_id, kind, target, reason, ordered_kind, ordered_by, expires_at, idempotency_key, request_digest)
         values (?, ?, 'SWITCHOVER', ?, ?, 'person', ?, now(), ?, '')
-        """, id, CLUSTER, target, reason, user, key);
+        """,
+        id,
+        CLUSTER,
+        target,
+        reason,
+        user,
+        key);
     return id;
   }
 

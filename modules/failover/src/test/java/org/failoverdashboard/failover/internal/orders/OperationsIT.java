@@ -371,7 +371,8 @@ class OperationsIT extends LeaderClusterFixture {
     UUID job = rollingRestart();
     UUID first = submitFor(job, 1).id();
     assertThat(first).isNotNull();
-    control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'",
+    control.execute(
+        "update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'",
         "update maintenance_job set state = 'CANCELING'");
 
     assertThat(submitFor(job, 1).id()).isEqualTo(first);
@@ -380,7 +381,12 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   private Submission submitFor(UUID job, int attempt) {
-    return orders().submitFor(new OperationParent(OperationParent.Type.JOB, job, attempt), switchover("heir", "maintenance"), ADMIN, Set.of());
+    return orders()
+        .submitFor(
+            new OperationParent(OperationParent.Type.JOB, job, attempt),
+            switchover("heir", "maintenance"),
+            ADMIN,
+            Set.of());
   }
 
   @Test

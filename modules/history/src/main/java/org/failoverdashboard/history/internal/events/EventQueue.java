@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.settings.Setting;
 
 /**
  * A bounded queue of events waiting to be stored, with one producer at a time and one consumer.
@@ -44,8 +44,7 @@ public final class EventQueue {
    * As those get a quarter of the room, the default is some 65 MB at worst, mostly below 20 MB.
    */
   @Inject
-  public EventQueue(
-      @Setting.Value(Setting.HISTORY_WAITING_EVENTS) int bound) {
+  public EventQueue(@Setting.Value(Setting.HISTORY_WAITING_EVENTS) int bound) {
     this.bound = bound;
     this.viewBound = Math.ceilDiv(bound, 4);
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -92,7 +92,7 @@ public final class JdbcEventStore implements EventStore {
   @Inject
   public JdbcEventStore(
       DataSource control,
-      @ConfigProperty(name = "failover.observer") String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       IdGenerator idGenerator,
       Time time) {
     this.control = control;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.history.api.charts.NodeSample;
 
 /** A bounded queue of samples waiting to be stored. A full queue drops and counts new samples. */
@@ -22,9 +22,7 @@ public final class SampleQueue {
 
   /** A sample takes about a hundred bytes: the default is some 20 MB. */
   @Inject
-  public SampleQueue(
-      @Setting.Value(Setting.HISTORY_WAITING_SAMPLES)
-          int bound) {
+  public SampleQueue(@Setting.Value(Setting.HISTORY_WAITING_SAMPLES) int bound) {
     this.bound = bound;
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
+import org.failoverdashboard.common.threads.ManagedThreads;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -17,7 +18,6 @@ import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews.PeerViewChanged;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
-import org.failoverdashboard.monitoring.internal.MonitoringTimers;
 import org.failoverdashboard.monitoring.internal.redis.ViewWriteQueue.ViewChangeFilter;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
@@ -25,14 +25,13 @@ import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 /** CDI producers and listeners for sharing state through Redis. */
 @ApplicationScoped
 class RedisBeans {
-  @Resource(lookup = MonitoringTimers.THREADS)
+  @Resource(lookup = ManagedThreads.VIRTUAL)
   private ManagedThreadFactory threads;
 
   @Produces
   @Singleton
   RedisLiveStore liveStore(
-      @Setting.Value(Setting.REDIS_URL)
-          String url,
+      @Setting.Value(Setting.REDIS_URL) String url,
       @Setting.Value(Setting.REDIS_CA_FILE) Optional<String> authorities,
       MonitoringService monitors,
       Time time) {

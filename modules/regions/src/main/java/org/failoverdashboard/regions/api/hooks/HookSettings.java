@@ -1,10 +1,8 @@
 package org.failoverdashboard.regions.api.hooks;
 
-import org.failoverdashboard.common.settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.settings.Setting;
 
 /** Parses the fence, restart and hook commands, for the launcher's check and for the server. */
 public final class HookSettings {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.network.CidrRange;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
+import org.failoverdashboard.common.settings.Setting;
 
 /**
  * Restricts the addresses that nodes may have, to prevent server-side request forgery.

@@ -13,9 +13,8 @@ import org.failoverdashboard.common.time.Time;
 
 /** Periodically evaluates alerts and starts the delivery of notifications. */
 @ApplicationScoped
-class AlertTimer {
-  static final String THREADS = ManagedThreads.VIRTUAL;
-
+class AlertTask {
+  
 
   @Inject private AlertMonitor monitor;
   @Inject private NotificationDispatcher notificationDispatcher;
