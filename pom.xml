@@ -73,6 +73,7 @@
     <archunit.version>1.5.0</archunit.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.liberty.version>2.1.3</arquillian.liberty.version>
+    <weld.version>6.0.4.Final</weld.version>
     <exec.version>3.6.4</exec.version>
     <playwright.version>1.62.0</playwright.version>
     <jsoup.version>1.21.2</jsoup.version>

@@ -31,6 +31,13 @@
       <artifactId>redisson</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Wires the failover module without an application server. -->
+    <dependency>
+      <groupId>org.jboss.weld.se</groupId>
+      <artifactId>weld-se-core</artifactId>
+      <version>${weld.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -7,18 +7,17 @@ import jakarta.ejb.Schedule;
 import jakarta.ejb.Schedules;
 import jakarta.ejb.TimerService;
 import org.failoverdashboard.common.tasks.PeriodicTaskScheduler;
+import org.failoverdashboard.failover.internal.LeaseTimer;
 import org.junit.jupiter.api.Test;
 
 /** Checks that periodic work is a {@code PeriodicTask}, with its error handling and metric. */
 final class PeriodicTasksTest {
-  /** The failover module has its own timer for the leader lease. */
+  /** The leader lease has its own timer. */
   @Test
-  void onlyTheSchedulerAndTheFailoverModuleCreateTimers() {
+  void onlyTheSchedulerAndTheLeaseTimerCreateTimers() {
     noClasses()
         .that()
-        .doNotBelongToAnyOf(PeriodicTaskScheduler.class)
-        .and()
-        .resideOutsideOfPackage("org.failoverdashboard.failover..")
+        .doNotBelongToAnyOf(PeriodicTaskScheduler.class, LeaseTimer.class)
         .should()
         .dependOnClassesThat(
             belongToAnyOf(

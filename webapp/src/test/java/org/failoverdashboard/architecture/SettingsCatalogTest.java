@@ -32,7 +32,6 @@ class SettingsCatalogTest {
     noClasses()
         .that()
         .doNotBelongToAnyOf(SettingValues.class)
-        
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.eclipse.microprofile.config..")

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
@@ -66,7 +66,8 @@ class WebhookTask {
     OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
     retryAtNanos = time.nanoTime();
     return address.stream()
-        .map(uri -> new EventWebhook(URI.create(uri), authorization.orElse(null), tls, outbound, json))
+        .map(uri ->
+            new EventWebhook(URI.create(uri), authorization.orElse(null), tls, outbound, json))
         .map(webhook ->
             new PeriodicTask("deliver-webhook", Duration.ofSeconds(1), () -> deliver(webhook))
                 .when(() -> database.migrated() && !isAwaitingRetry()))
@@ -75,7 +76,8 @@ class WebhookTask {
 
   private void deliver(EventWebhook webhook) throws IOException {
     try {
-      subscriptions.deliver("webhook", Set.copyOf(types), event -> webhook.accept(event) || retryLater());
+      subscriptions.deliver(
+          "webhook", Set.copyOf(types), event -> webhook.accept(event) || retryLater());
     } catch (HistoryUnavailableException outage) {
       throw new ControlDatabaseException(String.valueOf(outage.getMessage()), outage);
     }

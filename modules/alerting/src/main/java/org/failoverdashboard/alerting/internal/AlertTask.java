@@ -8,13 +8,11 @@ import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.tasks.PeriodicTask;
-import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Time;
 
 /** Periodically evaluates alerts and starts the delivery of notifications. */
 @ApplicationScoped
 class AlertTask {
-  
 
   @Inject private AlertMonitor monitor;
   @Inject private NotificationDispatcher notificationDispatcher;

@@ -1,15 +1,14 @@
 package org.failoverdashboard.common.tasks;
 
-import org.failoverdashboard.common.postgres.SqlErrors;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.postgres.ConnectionScope;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Time;
 
 /**

@@ -1,13 +1,16 @@
 package org.failoverdashboard.failover.internal;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.TokenBucket;
@@ -23,7 +26,8 @@ import org.failoverdashboard.failover.domain.DecisionRecordFilter;
  * Records the leader instance's decisions about a failing cluster with their snapshots, so that
  * they can be replayed under another policy.
  */
-final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
+@SingletonBean
+final class DecisionRecorder {
   static final String TYPE = "cluster.considered";
 
   /**
@@ -32,38 +36,41 @@ final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
    */
   private static final Duration AFTER_FAILOVER = Duration.ofSeconds(1);
 
+  /** The burst size and rate limit for the decisions of all clusters together. */
+  private static final int MAX_BURST = 1_000;
+
+  private static final double MAX_PER_SECOND = 50;
+
   private final Consumer<DomainEvent> listeners;
   private final TokenBucket fleet;
   private final ThreadFactory threads;
   private final Actor observer;
   private final IdGenerator idGenerator;
   private final Time time;
-  private final DecisionRecordFilter decisionRecordFilter = new DecisionRecordFilter();
 
-  /**
-   * @param fleet how much may be recorded of all clusters together
-   */
+  @Inject
   DecisionRecorder(
       Consumer<DomainEvent> listeners,
-      TokenBucket fleet,
       ThreadFactory threads,
-      String observer,
+      @Setting.Value(Setting.INSTANCE) String observer,
       IdGenerator idGenerator,
       Time time) {
     this.listeners = listeners;
-    this.fleet = fleet;
+    this.fleet = new TokenBucket(MAX_BURST, MAX_PER_SECOND, time.nanoTime());
     this.threads = threads;
     this.observer = Actor.observer(observer);
     this.idGenerator = idGenerator;
     this.time = time;
   }
 
-  @Override
-  public void decided(DecisionSnapshot snapshot, Decision decision) {
-    if (decisionRecordFilter.worthRecording(
-        snapshot, decision, () -> fleet.tryAcquire(snapshot.nowNanos()))) {
-      threads.newThread(() -> recordLater(snapshot, decision)).start();
-    }
+  /** Returns a listener for one cluster, which remembers what it has already recorded. */
+  ClusterSupervisor.DecisionListener forCluster() {
+    DecisionRecordFilter filter = new DecisionRecordFilter();
+    return (snapshot, decision) -> {
+      if (filter.worthRecording(snapshot, decision, () -> fleet.tryAcquire(snapshot.nowNanos()))) {
+        threads.newThread(() -> recordLater(snapshot, decision)).start();
+      }
+    };
   }
 
   private void recordLater(DecisionSnapshot snapshot, Decision decision) {

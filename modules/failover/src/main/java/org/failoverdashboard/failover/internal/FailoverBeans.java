@@ -1,216 +1,298 @@
 package org.failoverdashboard.failover.internal;
 
-import jakarta.annotation.Resource;
-import jakarta.enterprise.concurrent.ManagedThreadFactory;
-import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Event;
-import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
-import jakarta.enterprise.inject.Typed;
+import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.common.postgres.ConnectionScope;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.failover.api.ApprovalService;
-import org.failoverdashboard.failover.api.ArchiveGapService;
-import org.failoverdashboard.failover.api.CircuitBreakerService;
-import org.failoverdashboard.failover.api.ClientPaths;
-import org.failoverdashboard.failover.api.HostAccessService;
-import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.supervise.FailoverRepository;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
-import org.failoverdashboard.failover.api.LostTransactionService;
-import org.failoverdashboard.failover.api.MaintenanceJobService;
-import org.failoverdashboard.failover.api.OperationService;
-import org.failoverdashboard.failover.api.PatroniClientCertificate;
-import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
-import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.api.SwitchoverPermission;
-import org.failoverdashboard.failover.api.SwitchoverScheduler;
-import org.failoverdashboard.failover.api.TakeoverService;
-import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
+import org.failoverdashboard.failover.internal.archive.ArchiveGapStore;
+import org.failoverdashboard.failover.internal.clients.ClientRouter;
+import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
+import org.failoverdashboard.failover.internal.hosts.HostMonitor;
+import org.failoverdashboard.failover.internal.hosts.HostScript;
+import org.failoverdashboard.failover.internal.lost.LostTransactionStore;
+import org.failoverdashboard.failover.internal.observers.JdbcVoteStore;
+import org.failoverdashboard.failover.internal.observers.LeaderElection;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.orders.OperationValidator;
+import org.failoverdashboard.failover.internal.readiness.DeploymentInspector;
+import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
+import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
+import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
+import org.failoverdashboard.failover.internal.servers.NodeSql;
+import org.failoverdashboard.failover.internal.servers.RejoinCommand;
+import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
+import org.failoverdashboard.failover.internal.servers.SlotNameStore;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
-import org.failoverdashboard.regions.api.edits.InventoryEditor;
-import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
-import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
 
-/** Produces the failover module's CDI beans. */
-@ApplicationScoped
-class FailoverBeans {
-  @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource database;
-
-  @Resource(lookup = FailoverTimers.THREADS)
-  private ManagedThreadFactory threads;
+/**
+ * Produces the beans that cannot have an injected constructor: the core's classes, which do not
+ * depend on CDI, and classes that take functions.
+ */
+@Dependent
+final class FailoverBeans {
+  private FailoverBeans() {}
 
   @Produces
   @Singleton
-  FailoverAssembly failover(
-      EventStore store,
-      ControlDatabase control,
-      @ConfigProperty(name = "failover.db.region") Optional<String> controlRegion,
-      InstanceRegistry instances,
-      MonitoringService monitors,
-      NodeConnections connections,
+  static EventEmitter emitter(Consumer<DomainEvent> listeners, IdGenerator ids, Time time) {
+    return new EventEmitter(listeners, ids, time);
+  }
+
+  @Produces
+  @Singleton
+  static LoadBalancerPolls loadBalancerPolls(Time time) {
+    return new LoadBalancerPolls(time);
+  }
+
+  /** The lease belongs to this run, so a restarted instance is a new holder. */
+  @Produces
+  @Singleton
+  static LeaderLease lease(
+      DataSource database, MonitoringService monitoring, IdGenerator ids, Time time) {
+    return new LeaderLease(database, monitoring.instanceName() + "/" + ids.next(), time);
+  }
+
+  @Produces
+  @Singleton
+  static LeaderElection election(
+      LeaderLease lease,
       Inventory inventory,
-      InventoryEditor editor,
-      SecretCipher secretCipher,
-      SwitchoverPermission switchoverPermission,
-      @ConfigProperty(name = "failover.rejoin.command") Optional<String> rejoinCommand,
-      @ConfigProperty(name = "failover.rejoin.limit", defaultValue = "PT4H") Duration rejoinLimit,
-      @ConfigProperty(name = "failover.kubernetes.directory") Optional<String> kubernetesDirectory,
-      PatroniClientCertificate patroniCertificate,
-      FaultSimulationService simulationService,
-      Event<DomainEvent> events,
-      Event<ReadinessChanged> readiness,
-      IdGenerator idGenerator,
+      SnapshotFactory snapshots,
+      MonitoringService monitoring) {
+    return new LeaderElection(
+        lease,
+        inventory,
+        () ->
+            snapshots.isAlone()
+                || monitoring.all().stream()
+                    .flatMap(observed -> observed.observations().nodes().stream())
+                    .anyMatch(node -> node.current().isPresent()));
+  }
+
+  @Produces
+  @Singleton
+  static JdbcFailoverRepository repository(
+      DataSource database,
+      LeaderLease lease,
+      SecretCipher cipher,
+      Inventory inventory,
+      @Setting.Value(Setting.INSTANCE) String instance,
+      EventEmitter emitter,
+      ThreadFactory threads) {
+    return new JdbcFailoverRepository(
+        database,
+        lease.holder(),
+        cipher,
+        inventory,
+        instance,
+        cluster -> reportRestoredTerm(cluster, Actor.observer(instance), emitter),
+        threads);
+  }
+
+  private static void reportRestoredTerm(Cluster cluster, Actor instance, EventEmitter emitter) {
+    String primary =
+        Optional.ofNullable(cluster.primary())
+            .flatMap(cluster::node)
+            .map(Node::name)
+            .orElse("no node");
+    emitter.write(
+        cluster.name(),
+        "cluster.primary_adopted",
+        instance,
+        null,
+        "the control database lost the record that %s was published as the primary in term %d. The record was restored. Check that the control database uses synchronous replication"
+            .formatted(primary, cluster.term()),
+        Map.of("rule", "term-lost", "term", cluster.term(), "node", primary));
+  }
+
+  @Produces
+  @Singleton
+  static FailoverCircuitBreaker circuitBreaker(
+      Inventory inventory,
+      Leadership leadership,
+      EventEmitter emitter,
+      @Setting.Value(Setting.INSTANCE) String instance,
       Time time) {
-    FailoverAssembly failover =
-        new FailoverAssembly(
-            new FailoverDependencies(
-                ConnectionScope.wrap(database),
-                store,
-                control,
-                controlRegion,
-                instances,
-                monitors,
-                connections,
-                inventory,
-                (edit, actor) ->
-                    editor.edit(edit, new InventoryEditor.Options(false, false), actor),
-                secretCipher,
-                switchoverPermission,
-                rejoinCommand,
-                rejoinLimit,
-                // The launcher merges all settings into the environment. Their names vary by
-                // cluster.
-                new HookSettings(System.getenv()),
-                kubernetesDirectory,
-                patroniCertificate,
-                new DrillMarker(simulationService::running, events::fire),
-                threads,
-                idGenerator,
-                time));
-    failover.onReadiness(readiness::fire);
-    return failover;
-  }
-
-  static void pausing(@Observes PauseRequested ordered, FailoverAssembly failover)
-      throws InterruptedException {
-    failover.pausing(ordered);
+    MassFailureDetector detector = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    return new FailoverCircuitBreaker(
+        detector, inventory::regions, leadership, emitter, Actor.observer(instance), time);
   }
 
   @Produces
   @Singleton
-  PredictionService explanations(FailoverAssembly failover) {
-    return failover.explanations();
-  }
-
-  @Produces
-  @Singleton
-  ClientPaths clientPaths(FailoverAssembly failover) {
-    return failover.clientPaths();
-  }
-
-  @Produces
-  @Singleton
-  ReadinessService readinessService(FailoverAssembly failover) {
-    return failover.readinessService();
-  }
-
-  @Produces
-  @Singleton
-  SupervisorRegistry supervisors(FailoverAssembly failover) {
-    return failover.supervisors();
-  }
-
-  @Produces
-  @Singleton
-  OperationService operationService(FailoverAssembly failover) {
-    return failover.operationService();
-  }
-
-  @Produces
-  @Singleton
-  RegionMoveService moveService(FailoverAssembly failover) {
-    return failover.moveService();
-  }
-
-  @Produces
-  @Singleton
-  SwitchoverScheduler scheduler(FailoverAssembly failover) {
-    return failover.switchoverScheduler();
-  }
-
-  @Produces
-  @Singleton
-  ApprovalService approvals(FailoverAssembly failover) {
-    return failover.approvals();
-  }
-
-  @Produces
-  @Singleton
-  ArchiveGapService archiveGaps(FailoverAssembly failover) {
-    return failover.archiveGaps();
-  }
-
-  @Produces
-  @Singleton
-  TakeoverService takeOvers(FailoverAssembly failover) {
-    return failover.takeOvers();
-  }
-
-  @Produces
-  @Singleton
-  CircuitBreakerService circuitBreakerService(FailoverAssembly failover) {
-    return failover.circuitBreakerService();
-  }
-
-  @Produces
-  @Singleton
-  @Typed({InstanceHeartbeat.class, InstanceRegistry.class})
-  InstanceHeartbeat presence(
-      @ConfigProperty(name = "failover.observer.region") Optional<String> region,
-      MonitoringService monitors,
-      IdGenerator idGenerator,
+  static SnapshotFactory snapshots(
+      MonitoringService monitoring,
+      ControlDatabase database,
+      Leadership leadership,
+      JdbcVoteStore votes,
+      FailoverCircuitBreaker breaker,
+      ConfiguredHooks hooks,
       Time time) {
-    return new InstanceHeartbeat(
-        database, idGenerator.next(), monitors.instanceName(), region.orElse(null), time);
+    SnapshotFactory snapshots =
+        new SnapshotFactory(monitoring, database, leadership, votes, breaker, time);
+    snapshots.useHookStatus(hooks::status);
+    return snapshots;
   }
 
   @Produces
   @Singleton
-  LostTransactionService lostTransactions(FailoverAssembly failover) {
-    return failover.lostTransactions();
+  static PendingWorkDispatcher pendingWork(
+      FailoverRepository repository, Leadership leadership, SnapshotFactory snapshots) {
+    return new PendingWorkDispatcher(repository, leadership, snapshots);
   }
 
   @Produces
   @Singleton
-  MaintenanceJobService maintenanceJobs(FailoverAssembly failover) {
-    return failover.maintenanceJobs();
+  static RejoinCommand rejoinCommand(
+      @Setting.Value(Setting.REJOIN_COMMAND) Optional<String> template,
+      @Setting.Value(Setting.REJOIN_LIMIT) Duration timeout,
+      HostScript script,
+      LostTransactionStore lostTransactions,
+      Time time) {
+    return new RejoinCommand(template.orElse(""), script, timeout, lostTransactions::save, time);
   }
 
   @Produces
   @Singleton
-  HostAccessService hostAccess(FailoverAssembly failover) {
-    return failover.hostAccess();
+  static RejoinCoordinator rejoinCoordinator(
+      FailoverRepository repository,
+      MonitoringService monitoring,
+      Leadership leadership,
+      SnapshotFactory snapshots,
+      PreflightChecks readiness,
+      RejoinCommand command,
+      EventEmitter emitter,
+      ThreadFactory threads,
+      Time time) {
+    return new RejoinCoordinator(
+        repository,
+        monitoring,
+        leadership,
+        snapshots,
+        readiness,
+        Optional.of(command.in(threads)),
+        emitter,
+        time);
+  }
+
+  /** The providers break cycles: client routing and slot maintenance also depend on readiness. */
+  @Produces
+  @Singleton
+  static ReadinessMonitor readiness(
+      NodeConnections connections,
+      MonitoringService monitoring,
+      SnapshotFactory snapshots,
+      DeploymentInspector deployment,
+      HostMonitor hosts,
+      OwnershipStore ownership,
+      ManagerClient managers,
+      OwnershipMarkerWriter markers,
+      ArchiveGapStore archiveGaps,
+      LoadBalancerPolls polls,
+      Provider<ClientRouter> clients,
+      Provider<ReplicationSlotReconciler> slots,
+      Leadership leadership,
+      EventEmitter emitter,
+      Event<ReadinessChanged> changes,
+      ThreadFactory threads,
+      Time time) {
+    ReadinessMonitor readiness =
+        new ReadinessMonitor(
+            connections,
+            monitoring,
+            snapshots::ifPrimaryLost,
+            deployment::facts,
+            hosts,
+            ownership::of,
+            managers,
+            markers::reconcile,
+            leadership,
+            emitter,
+            changes::fire,
+            threads,
+            time);
+    readiness.includeArchiveGaps(archiveGaps::gaps);
+    readiness.includeSlotNames(() -> slots.get().slotNames());
+    readiness.includeClientProblems(cluster -> {
+      List<ClientProblem> problems = new ArrayList<>(clients.get().problems(cluster));
+      monitoring
+          .cluster(cluster)
+          .ifPresent(
+              observed -> problems.addAll(polls.problems(observed.observations().cluster())));
+      return problems;
+    });
+    return readiness;
+  }
+
+  /** Maintenance statements wait for their timeout, even if the probes have lost the node. */
+  @Produces
+  @Singleton
+  static NodeSql nodeSql(NodeConnections connections) {
+    return new NodeSql(connections, _ -> false);
   }
 
   @Produces
   @Singleton
-  LoadBalancerPolls loadBalancerPolls(FailoverAssembly failover) {
-    return failover.loadBalancerPolls();
+  static ReplicationSlotReconciler slotReconciler(
+      NodeSql sql,
+      SlotNameStore names,
+      JdbcFailoverRepository repository,
+      MonitoringService monitoring,
+      Leadership leadership,
+      ParallelExecutor executor,
+      PreflightChecks readiness,
+      EventEmitter emitter) {
+    return new ReplicationSlotReconciler(
+        new JdbcReplicationSlots(sql),
+        names,
+        repository.upstreams(),
+        monitoring,
+        leadership,
+        executor,
+        readiness,
+        emitter);
+  }
+
+  @Produces
+  @Singleton
+  static OperationValidator operationValidator() {
+    return new OperationValidator(ManualFailoverRequest.OVERRIDABLE);
   }
 }

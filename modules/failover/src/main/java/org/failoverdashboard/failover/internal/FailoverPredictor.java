@@ -1,10 +1,13 @@
 package org.failoverdashboard.failover.internal;
 
+import jakarta.inject.Inject;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
@@ -29,6 +32,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /** Predicts the decision for the failure of a primary or a region. */
+@SingletonBean
 final class FailoverPredictor implements PredictionService {
   private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
@@ -38,11 +42,12 @@ final class FailoverPredictor implements PredictionService {
   /**
    * @param controlRegion the region of the control database, if configured
    */
+  @Inject
   FailoverPredictor(
       MonitoringService monitors,
       SnapshotFactory snapshotFactory,
       ReadinessMonitor preflight,
-      Optional<String> controlRegion) {
+      @Setting.Value(Setting.DB_REGION) Optional<String> controlRegion) {
     this.controlRegion = controlRegion;
     this.monitors = monitors;
     this.snapshotFactory = snapshotFactory;

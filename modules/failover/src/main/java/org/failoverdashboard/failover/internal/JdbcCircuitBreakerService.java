@@ -1,17 +1,20 @@
 package org.failoverdashboard.failover.internal;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.postgres.Transactions;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
@@ -21,6 +24,7 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
 /** Stores releases of the mass-failover circuit breaker, so that every instance applies them. */
+@SingletonBean
 final class JdbcCircuitBreakerService implements CircuitBreakerService {
   private static final String INSERT =
       """
@@ -39,12 +43,13 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   private @Nullable UUID lastRead;
   private @Nullable UUID lastOwn;
 
+  @Inject
   JdbcCircuitBreakerService(
       FailoverCircuitBreaker breaker,
       DataSource database,
       EventStore events,
       LeaderLease lease,
-      String observer) {
+      @Setting.Value(Setting.INSTANCE) String observer) {
     this.breaker = breaker;
     this.database = database;
     this.events = events;

@@ -2,8 +2,8 @@ package org.failoverdashboard.failover.internal;
 
 import static java.util.stream.Collectors.toSet;
 
-import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -25,6 +25,7 @@ import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -33,7 +34,8 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one supervisor thread for each cluster in the inventory. */
-final class SupervisorRegistry implements FailoverCapability {
+@SingletonBean
+final class SupervisorRegistry implements FailoverCapability, DefaultOperationService.Dispatcher {
   private static final Logger LOG = System.getLogger(SupervisorRegistry.class.getName());
 
   /** The number of warm-up batches that cover all clusters. */
@@ -64,19 +66,20 @@ final class SupervisorRegistry implements FailoverCapability {
   private final JdbcFailoverRepository repository;
   private final LeaderLease lease;
   private final PendingWorkDispatcher workDispatcher;
-  private final BiFunction<ClusterId, ClusterSupervisor.WakeSignal, ClusterSupervisor> supervisors;
+  private final SupervisorFactory supervisors;
   private final ThreadFactory threads;
   private final Map<ClusterId, Running> running = new ConcurrentHashMap<>();
   private final RoundRobinBatcher rehearsing = new RoundRobinBatcher(REHEARSALS);
   private volatile @Nullable String inTheWay;
   private volatile boolean ending;
 
+  @Inject
   SupervisorRegistry(
       Inventory inventory,
       JdbcFailoverRepository repository,
       LeaderLease lease,
       PendingWorkDispatcher workDispatcher,
-      BiFunction<ClusterId, ClusterSupervisor.WakeSignal, ClusterSupervisor> supervisors,
+      SupervisorFactory supervisors,
       ThreadFactory threads) {
     this.inventory = inventory;
     this.repository = repository;
@@ -97,17 +100,8 @@ final class SupervisorRegistry implements FailoverCapability {
     wanted.forEach(cluster -> running.computeIfAbsent(cluster, this::start));
   }
 
-  /** Not in an EJB: its container would take ten times as long as what is done here. */
-  @Dependent
-  static class Listener {
-    static void observed(
-        @Observes ClusterObserved observed, SupervisorRegistry supervisorRegistry) {
-      supervisorRegistry.observed(observed);
-    }
-  }
-
   /** Passes an observation to its supervisor without blocking. */
-  void observed(ClusterObserved observed) {
+  void observed(@Observes ClusterObserved observed) {
     Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
       supervised.supervisor().observed(observed);
@@ -154,7 +148,8 @@ final class SupervisorRegistry implements FailoverCapability {
   }
 
   /** Dispatches the pending operations ahead of the periodic job. */
-  void dispatchNow() {
+  @Override
+  public void dispatchNow() {
     try {
       dispatchOperations();
     } catch (FailoverLogException later) {
@@ -233,7 +228,7 @@ final class SupervisorRegistry implements FailoverCapability {
   private Running start(ClusterId cluster) {
     AtomicLong rounds = new AtomicLong();
     ClusterSupervisor supervisor =
-        supervisors.apply(cluster, new SemaphoreSignal(new Semaphore(0), rounds));
+        supervisors.create(cluster, new SemaphoreSignal(new Semaphore(0), rounds));
     Consumer<RuntimeException> failures =
         unexpected ->
             LOG.log(

@@ -86,13 +86,6 @@ class HistoryBeans {
     recorder.changed(changed);
   }
 
-  /** Also used by alerting. Inject {@link ReplicaRoutingDataSource} to read from the replica. */
-  @Produces
-  @Singleton
-  DataSource control() {
-    return control;
-  }
-
   /**
    * @param host of the read replica; empty where there is none
    */

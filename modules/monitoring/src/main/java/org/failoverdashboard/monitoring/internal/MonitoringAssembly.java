@@ -80,7 +80,6 @@ public final class MonitoringAssembly {
     monitorRegistry.reconcile();
   }
 
-
   /** Updates the monitors after nodes were added, removed or changed. */
   public void inventoryChanged() {
     monitorRegistry.reconcile();

@@ -1,6 +1,5 @@
 package org.failoverdashboard.monitoring.internal;
 
-import org.failoverdashboard.common.threads.ManagedThreads;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -9,6 +8,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.ProbeProgress;

@@ -50,7 +50,7 @@ final class CloudNativePgFixture {
                 return CloudNativePgRef.parse("local/databases/east");
               }
             },
-            Optional.of(connections),
+            Optional.of(connections.toString()),
             new SystemTime());
   }
 

@@ -1,66 +1,84 @@
 package org.failoverdashboard.faults;
 
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.inject.se.SeContainer;
+import jakarta.enterprise.util.TypeLiteral;
+import java.lang.reflect.Type;
 import java.security.SecureRandom;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.Map;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.failover.api.ArchiveGapService;
 import org.failoverdashboard.failover.api.ClientPaths;
+import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
-import org.failoverdashboard.failover.internal.FailoverAssembly;
-import org.failoverdashboard.failover.internal.FailoverDependencies;
-import org.failoverdashboard.failover.internal.FailoverTask;
+import org.failoverdashboard.failover.internal.FailoverLifecycle;
+import org.failoverdashboard.failover.internal.observers.LeaderLease;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor;
 import org.failoverdashboard.monitoring.domain.StateChangeEvents;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
-import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test instance assembled from production components. A scheduler and direct calls replace the
- * container's timers and events.
+ * A test instance assembled from production components. Threads and direct calls replace the
+ * application server's timers and events.
  */
 final class LabInstance implements AutoCloseable {
   private final LabInstanceSettings settings;
   private final ControlConnectionPool database;
   private final StoredInventory inventory;
   private final MonitoringAssembly monitoring;
-  private final FailoverAssembly failover;
+  private final SeContainer container;
+  private final FailoverLifecycle failover;
+  private final Event<ClusterObserved> observations;
+  private final Time time;
   private final @Nullable RedisLiveStore sharing;
   private volatile boolean standsAside;
-  private final ScheduledExecutorService timers =
-      Executors.newScheduledThreadPool(8, Thread.ofPlatform().daemon().factory());
+  private final List<Thread> loops = new ArrayList<>();
 
   /**
    * @param listener is told what happened, on any thread
    */
   LabInstance(LabInstanceSettings settings, Time time, Consumer<DomainEvent> listener) {
     this.settings = settings;
+    this.time = time;
     ThreadFactory threads = Thread.ofVirtual().factory();
     IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
     this.database = new ControlConnectionPool(settings.control(), "observer-" + settings.name());
@@ -77,29 +95,31 @@ final class LabInstance implements AutoCloseable {
             threads,
             settings.name(),
             time);
-    this.failover =
-        new FailoverAssembly(
-            new FailoverDependencies(
-                database,
-                (_, _) -> {},
-                control,
-                Optional.empty(),
-                List::of,
-                monitoring.monitors(),
-                monitoring.connections(),
-                inventory,
-                (edit, actor) -> inventory.apply((InventoryEdit.Maintenance) edit, actor),
-                new PlaintextCipher(),
-                (_, _) -> true,
-                settings.rejoinCommand(),
-                Duration.ofMinutes(2),
-                new HookSettings(settings.hooks()),
-                Optional.ofNullable(settings.hooks().get("FAILOVER_KUBERNETES_DIRECTORY")),
-                PatroniClientCertificate.NONE,
-                listener,
-                threads,
-                idGenerator,
-                time));
+    Map<Type, Object> beans =
+        Map.ofEntries(
+            Map.entry(DataSource.class, database),
+            Map.entry(EventStore.class, (EventStore) (_, _) -> {}),
+            Map.entry(ControlDatabase.class, control),
+            Map.entry(InstanceRegistry.class, (InstanceRegistry) List::of),
+            Map.entry(MonitoringService.class, monitoring.monitors()),
+            Map.entry(NodeConnections.class, monitoring.connections()),
+            Map.entry(Inventory.class, inventory),
+            Map.entry(InventoryEditor.class, new MaintenanceEditor(inventory)),
+            Map.entry(SecretCipher.class, new PlaintextCipher()),
+            Map.entry(SwitchoverPermission.class, (SwitchoverPermission) (_, _) -> true),
+            Map.entry(HookSettings.class, new HookSettings(settings.hooks())),
+            Map.entry(PatroniClientCertificate.class, PatroniClientCertificate.NONE),
+            Map.entry(new TypeLiteral<Consumer<DomainEvent>>() {}.getType(), listener),
+            Map.entry(ThreadFactory.class, threads),
+            Map.entry(IdGenerator.class, idGenerator),
+            Map.entry(Time.class, time));
+    Map<Setting, String> values =
+        new EnumMap<>(Map.of(Setting.INSTANCE, settings.name(), Setting.REJOIN_LIMIT, "PT2M"));
+    values.put(Setting.REJOIN_COMMAND, settings.rejoinCommand().orElse(null));
+    values.put(Setting.KUBERNETES_DIRECTORY, settings.hooks().get("FAILOVER_KUBERNETES_DIRECTORY"));
+    this.container = FailoverContainer.start(beans, values);
+    this.failover = bean(FailoverLifecycle.class);
+    this.observations = container.getBeanManager().getEvent().select(ClusterObserved.class);
     this.sharing =
         settings
             .redis()
@@ -112,13 +132,16 @@ final class LabInstance implements AutoCloseable {
     if (sharing != null) {
       sharing.start();
     }
-    for (MonitoringAssembly.MonitoringTask monitoringTask :
-        MonitoringAssembly.MonitoringTask.values()) {
-      every(monitoringTask.every(), () -> monitoring.perform(monitoringTask));
-    }
-    for (FailoverTask failoverTask : FailoverTask.values()) {
-      every(failoverTask.every(), () -> perform(failoverTask));
-    }
+    PeriodicTask lease =
+        new PeriodicTask("lease", LeaderLease.RENEWAL_INTERVAL, failover::renewLease)
+            .atStartup()
+            .when(() -> !standsAside);
+    Stream.of(monitoring.tasks(), List.of(lease), FailoverContainer.tasks(container))
+        .flatMap(List::stream)
+        .forEach(task ->
+            loops.add(
+                new PeriodicTaskRunner(task, time)
+                    .startLoop(Thread.ofPlatform().daemon().factory())));
     return this;
   }
 
@@ -164,43 +187,42 @@ final class LabInstance implements AutoCloseable {
 
   /** Where people's orders go. */
   OperationService ordering() {
-    return failover.operationService();
+    return bean(OperationService.class);
   }
 
   /** Somebody pauses the cluster or resumes it, of which its Patroni is told first. */
-  void pause(String cluster, boolean paused) throws InterruptedException {
-    failover.pausing(new PauseRequested(cluster(cluster), paused));
+  void pause(String cluster, boolean paused) {
+    container.getBeanManager().getEvent().fire(new PauseRequested(cluster(cluster), paused));
   }
 
   /** Where regions are emptied and brought home. */
   RegionMoveService moving() {
-    return failover.moveService();
+    return bean(RegionMoveService.class);
   }
 
   /** What it says would be done. */
   PredictionService explanations() {
-    return failover.explanations();
+    return bean(PredictionService.class);
   }
 
   /** Whether it says that it could act. */
   ReadinessService readying() {
-    return failover.readinessService();
+    return bean(ReadinessService.class);
   }
 
   /** Where people order that it acts on what another installation holds. */
   TakeoverService takeOvers() {
-    return failover.takeOvers();
+    return bean(TakeoverService.class);
   }
 
   void dismissArchiveGap(String cluster, String reason) {
-    failover
-        .archiveGaps()
+    bean(ArchiveGapService.class)
         .dismiss(inventory.cluster(cluster).orElseThrow(), Actor.person("admin"), reason);
   }
 
   /** Reads the inventory now instead of within five seconds. */
   void refresh() {
-    monitoring.perform(MonitoringAssembly.MonitoringTask.REFRESH);
+    monitoring.refresh();
   }
 
   /** From now on it does not ask for the lease; what it holds, it holds until it runs out. */
@@ -208,31 +230,29 @@ final class LabInstance implements AutoCloseable {
     standsAside = aside;
   }
 
-  private void perform(FailoverTask failoverTask) {
-    if (failoverTask != FailoverTask.LEAD || !standsAside) {
-      failover.runner().perform(failoverTask);
-    }
+  private <T> T bean(Class<T> type) {
+    return container.select(type).get();
   }
 
   MaintenanceJobService maintenanceJobs() {
-    return failover.maintenanceJobs();
+    return bean(MaintenanceJobService.class);
   }
 
   SwitchoverScheduler scheduler() {
-    return failover.switchoverScheduler();
+    return bean(SwitchoverScheduler.class);
   }
 
   ClientPaths clientPaths() {
-    return failover.clientPaths();
+    return bean(ClientPaths.class);
   }
 
   private void observed(ClusterObserved observed) {
-    failover.runner().observed(observed);
+    observations.fire(observed);
   }
 
   private void inventoryChanged() {
     monitoring.inventoryChanged();
-    failover.runner().inventoryChanged();
+    failover.applyInventory();
   }
 
   private void share(ClusterView view) {
@@ -241,31 +261,15 @@ final class LabInstance implements AutoCloseable {
     }
   }
 
-  /** As the container's timers do, one that fails is tried again. */
-  private void every(Duration period, Runnable work) {
-    var _ =
-        timers.scheduleAtFixedRate(
-            () -> {
-              try {
-                work.run();
-              } catch (RuntimeException failed) {
-                System.getLogger(LabInstance.class.getName())
-                    .log(System.Logger.Level.ERROR, settings.name() + " failed", failed);
-              }
-            },
-            0,
-            period.toMillis(),
-            TimeUnit.MILLISECONDS);
-  }
-
   @Override
   public void close() {
-    timers.shutdownNow();
-    failover.runner().stop();
+    loops.forEach(Thread::interrupt);
+    failover.stop();
     monitoring.stop();
     if (sharing != null) {
       sharing.close();
     }
     database.close();
+    container.close();
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.archive;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -10,12 +11,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.postgres.Transactions;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.archive.ArchiveGap;
@@ -31,6 +34,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /** Stores each cluster's archive position and gaps, in one transaction with their events. */
+@SingletonBean
 public final class ArchiveGapStore implements ArchiveGapService {
   /** A lock on the cluster's row could delay a failover. */
   private static final String LOCK =
@@ -69,12 +73,17 @@ public final class ArchiveGapStore implements ArchiveGapService {
   private final Time time;
   private volatile Map<ClusterId, List<ArchiveGap>> gaps = Map.of();
 
+  @Inject
   public ArchiveGapStore(
-      DataSource database, EventStore events, EventEmitter emitter, Actor instance, Time time) {
+      DataSource database,
+      EventStore events,
+      EventEmitter emitter,
+      @Setting.Value(Setting.INSTANCE) String instance,
+      Time time) {
     this.database = database;
     this.events = events;
     this.emitter = emitter;
-    this.instance = instance;
+    this.instance = Actor.observer(instance);
     this.time = time;
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.archive;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,10 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.archive.ArchiveConfirmation;
 import org.failoverdashboard.core.archive.ArchiveGap;
@@ -20,6 +20,10 @@ import org.failoverdashboard.core.archive.ArchiveGapRules;
 import org.failoverdashboard.core.archive.ArchivePosition;
 import org.failoverdashboard.core.archive.ArchiverState;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.failover.internal.FailoverErrorLog;
+import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -37,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * It reacts to a new timeline, whatever promoted the server. It uses its own threads and
  * connections, and pauses during a failover.
  */
+@SingletonBean
 public final class ArchiveMonitor {
   private static final System.Logger LOG = System.getLogger(ArchiveMonitor.class.getName());
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -47,10 +52,10 @@ public final class ArchiveMonitor {
   private final ArchiveGapStore store;
   private final NodeConnections connections;
   private final MonitoringService monitors;
-  private final Predicate<ClusterId> archives;
-  private final Predicate<ClusterObserved> failoverRunning;
+  private final ReadinessMonitor readiness;
+  private final SnapshotFactory snapshots;
   private final Leadership leadership;
-  private final BiConsumer<String, Exception> errors;
+  private final FailoverErrorLog errors;
   private final ThreadFactory threads;
   private final Time time;
   private final Map<ClusterId, Attempt> attempts = new ConcurrentHashMap<>();
@@ -60,29 +65,28 @@ public final class ArchiveMonitor {
   /** Leaves the control database's other connections to failovers. */
   private final Semaphore storeAccess = new Semaphore(1, true);
 
-  /**
-   * @param archives whether the last readiness check found archiving configured
-   * @param errors receives the cluster's name and the failure
-   */
+  @Inject
   public ArchiveMonitor(
       ArchiveGapStore store,
       NodeConnections connections,
       MonitoringService monitors,
-      Predicate<ClusterId> archives,
-      Predicate<ClusterObserved> failoverRunning,
+      ReadinessMonitor readiness,
+      SnapshotFactory snapshots,
       Leadership leadership,
-      BiConsumer<String, Exception> errors,
+      RejoinCommand rejoin,
+      FailoverErrorLog errors,
       ThreadFactory threads,
       Time time) {
     this.store = store;
     this.connections = connections;
     this.monitors = monitors;
-    this.archives = archives;
-    this.failoverRunning = failoverRunning;
+    this.readiness = readiness;
+    this.snapshots = snapshots;
     this.leadership = leadership;
     this.errors = errors;
     this.threads = threads;
     this.time = time;
+    rejoin.onOutput(this::readRejoinOutput);
   }
 
   /** Keeps a confirmation for the next sample, because the gap may not be stored yet. */
@@ -109,7 +113,7 @@ public final class ArchiveMonitor {
         store.deletePosition(id);
       } else if (previous != null
           || !store.gaps(id).isEmpty()
-          || (!observed.observations().others().isEmpty() && archives.test(id))) {
+          || (!observed.observations().others().isEmpty() && readiness.archives(id))) {
         observed
             .observations()
             .primary()
@@ -126,7 +130,7 @@ public final class ArchiveMonitor {
     if (state == null
         || state.inRecovery()
         || (last != null && last.timeline() == state.timeline())
-        || failoverRunning.test(observed)
+        || snapshots.snapshot(observed).circumstances().failoverRunning()
         || !running.add(cluster.id())) {
       return;
     }
@@ -136,7 +140,7 @@ public final class ArchiveMonitor {
           try {
             sample(observed.observations(), primary, previous);
           } catch (SQLException | RuntimeException failure) {
-            errors.accept(cluster.name(), failure);
+            errors.failed("check the WAL archive", cluster.name(), failure);
           } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
           } finally {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.clients;
 
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
@@ -26,6 +28,7 @@ import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
+import org.failoverdashboard.failover.internal.FailoverErrorLog;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a controller for each declared pooler and DNS name, on its own thread, so that an
  * unresponsive one delays no other.
  */
+@SingletonBean
 public final class ClientRouter implements Poolers, ClientPaths {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -52,12 +56,6 @@ public final class ClientRouter implements Poolers, ClientPaths {
           Cause.DNS_NOT_UPDATED);
 
   private static final Duration GRACE = Duration.ofSeconds(10);
-
-  /** Receives errors that are retried. */
-  @FunctionalInterface
-  public interface ErrorLog {
-    void failed(String action, @Nullable String cluster, Exception error);
-  }
 
   @FunctionalInterface
   private interface Task {
@@ -81,12 +79,13 @@ public final class ClientRouter implements Poolers, ClientPaths {
 
   private final RoutingContext context;
   private final ThreadFactory threads;
-  private final ErrorLog errors;
+  private final FailoverErrorLog errors;
   private final Map<ClusterId, Routes> clusters = new ConcurrentHashMap<>();
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
-  public ClientRouter(RoutingContext context, ThreadFactory threads, ErrorLog errors) {
+  @Inject
+  public ClientRouter(RoutingContext context, ThreadFactory threads, FailoverErrorLog errors) {
     this.context = context;
     this.threads = threads;
     this.errors = errors;

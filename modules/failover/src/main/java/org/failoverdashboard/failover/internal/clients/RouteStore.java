@@ -1,10 +1,12 @@
 package org.failoverdashboard.failover.internal.clients;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.observers.LeaderLease;
@@ -13,6 +15,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Records what was done to each pooler, so that the next leader instance can finish it. */
+@SingletonBean
 public final class RouteStore {
   /**
    * The recorded state of a pooler.
@@ -25,6 +28,7 @@ public final class RouteStore {
   private final DataSource database;
   private final LeaderLease lease;
 
+  @Inject
   public RouteStore(DataSource database, LeaderLease lease) {
     this.database = database;
     this.lease = lease;

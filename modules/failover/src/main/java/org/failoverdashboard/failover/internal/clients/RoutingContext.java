@@ -1,37 +1,44 @@
 package org.failoverdashboard.failover.internal.clients;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.orders.ManagerClient;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * The dependencies of the pooler and DNS controllers.
- *
- * @param managed whether this installation may change a cluster's routes
- */
+/** The dependencies of the pooler and DNS controllers. */
+@SingletonBean
 public record RoutingContext(
     Inventory inventory,
     MonitoringService monitoring,
     RouteStore store,
     Leadership leadership,
-    Predicate<ClusterId> managed,
+    ManagerClient managers,
+    PreflightChecks readiness,
     EventEmitter emitter,
     Time time) {
+  @Inject
+  public RoutingContext {}
 
+  /**
+   * Poolers and names follow Patroni too, but are left alone if another manager owns the cluster.
+   */
   boolean mayAct(ClusterId cluster) {
-    return leadership.leading() && managed.test(cluster);
+    return leadership.leading()
+        && (managers.manages(cluster) || !readiness.cached(cluster).watchedOnly());
   }
 
   Optional<Node> primary(ClusterId id) {

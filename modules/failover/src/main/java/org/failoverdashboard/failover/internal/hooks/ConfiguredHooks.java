@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.hooks;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.HookStatus;
@@ -28,6 +30,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the commands of this instance's settings and reports their results. */
+@SingletonBean
 public final class ConfiguredHooks implements HookRunner {
 
   private static final Logger LOG = System.getLogger(ConfiguredHooks.class.getName());
@@ -40,6 +43,7 @@ public final class ConfiguredHooks implements HookRunner {
   private final Time time;
   private final Set<String> reportedUnused = ConcurrentHashMap.newKeySet();
 
+  @Inject
   public ConfiguredHooks(
       HookSettings settings,
       DataSource database,

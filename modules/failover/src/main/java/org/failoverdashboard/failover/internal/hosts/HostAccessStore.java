@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.hosts;
 
 import static org.failoverdashboard.common.postgres.SqlErrors.unchecked;
 
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the SSH key and the host access of nodes. Commands use a cached copy, so they never wait
  * for the control database.
  */
+@SingletonBean
 public final class HostAccessStore implements HostAccessService {
   private static final UUID KEY_ID = new UUID(0, 1);
   private static final String VERSION =
@@ -60,6 +63,7 @@ public final class HostAccessStore implements HostAccessService {
   private volatile Map<NodeId, HostAccess> nodes = Map.of();
   private volatile byte @Nullable [] sealedKey;
 
+  @Inject
   public HostAccessStore(
       DataSource database,
       SecretCipher cipher,

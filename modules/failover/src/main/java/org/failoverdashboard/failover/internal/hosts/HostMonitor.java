@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.hosts;
 
+import jakarta.inject.Inject;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.HostCheck;
 import org.failoverdashboard.core.readiness.HostCheck.Status;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a result counts only while the servers that it was obtained on keep running in the
  * same roles.
  */
+@SingletonBean
 public final class HostMonitor {
   private static final Duration INTERVAL = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(40);
@@ -66,6 +69,7 @@ public final class HostMonitor {
   private final Map<ClusterId, Lock> locks = new ConcurrentHashMap<>();
   private final Set<ClusterId> running = ConcurrentHashMap.newKeySet();
 
+  @Inject
   public HostMonitor(HostScript script, ThreadFactory threads, Time time) {
     this.script = script;
     this.threads = threads;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.hosts;
 
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.HostAccess;
@@ -16,7 +18,11 @@ import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Reaches the host script with OpenSSH, using only the stored key and the recorded host keys. */
+@SingletonBean
 public record SshHostScript(HostAccessStore store, Time time) implements HostScript {
+  @Inject
+  public SshHostScript {}
+
   private static final String ALIAS = "database-host";
   private static final List<String> OPTIONS =
       List.of(

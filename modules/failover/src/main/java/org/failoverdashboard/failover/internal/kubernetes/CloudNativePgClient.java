@@ -1,11 +1,15 @@
 package org.failoverdashboard.failover.internal.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import jakarta.enterprise.inject.Typed;
+import jakarta.inject.Inject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
@@ -20,6 +24,8 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and patches the CloudNativePG resource of a cluster. */
+@Typed(CloudNativePgClient.class)
+@SingletonBean
 public final class CloudNativePgClient implements ManagerClient {
   /** The resource's owner sets this, so that an inventory edit alone gives no control over it. */
   private static final String ANNOTATION = "failover-dashboard/cluster";
@@ -34,12 +40,13 @@ public final class CloudNativePgClient implements ManagerClient {
   private final KubernetesApi api;
   private final Time time;
 
-  /**
-   * @param connections the value of {@code FAILOVER_KUBERNETES_DIRECTORY}
-   */
-  public CloudNativePgClient(Inventory inventory, Optional<Path> connections, Time time) {
+  @Inject
+  public CloudNativePgClient(
+      Inventory inventory,
+      @Setting.Value(Setting.KUBERNETES_DIRECTORY) Optional<String> directory,
+      Time time) {
     this.inventory = inventory;
-    this.api = new KubernetesApi(connections, TIMEOUT);
+    this.api = new KubernetesApi(directory.map(Path::of), TIMEOUT);
     this.time = time;
   }
 

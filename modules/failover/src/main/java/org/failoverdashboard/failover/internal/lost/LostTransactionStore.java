@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.lost;
 
+import jakarta.inject.Inject;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
@@ -15,6 +17,7 @@ import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.LostRows;
@@ -23,6 +26,7 @@ import org.failoverdashboard.failover.api.LostTransactionService;
 import org.jspecify.annotations.Nullable;
 
 /** Stores lost-transactions reports in the control database, with their rows encrypted. */
+@SingletonBean
 public final class LostTransactionStore implements LostTransactionService {
   /** A retried rejoin reports again, and may find less if the server has recycled WAL since. */
   private static final String SAVE =
@@ -70,17 +74,18 @@ public final class LostTransactionStore implements LostTransactionService {
   private final EventEmitter emitter;
   private final Actor instance;
 
+  @Inject
   public LostTransactionStore(
       DataSource database,
       SecretCipher cipher,
       EventStore events,
       EventEmitter emitter,
-      Actor instance) {
+      @Setting.Value(Setting.INSTANCE) String instance) {
     this.database = database;
     this.cipher = cipher;
     this.events = events;
     this.emitter = emitter;
-    this.instance = instance;
+    this.instance = Actor.observer(instance);
   }
 
   /**

@@ -114,11 +114,9 @@ final class CommandStep {
 
   private void startMaintenance() throws InterruptedException {
     if (!run.node(run.observe().observations()).node().maintenance()) {
-      context
-          .editor()
-          .accept(
-              new InventoryEdit.Maintenance(cluster, name, true, run.step().description()),
-              MaintenanceJob.ACTOR);
+      context.edit(
+          new InventoryEdit.Maintenance(cluster, name, true, run.step().description()),
+          MaintenanceJob.ACTOR);
     }
     // Only now can no failover or switchover choose the node, so the blockers are checked again.
     run.await(

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.Sha256;
@@ -35,6 +37,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requests for maintenance jobs. */
+@SingletonBean
 public final class DefaultMaintenanceJobService implements MaintenanceJobService {
   private static final String BUSY =
       "Another restart or rebuild of this cluster is running. Wait for it, or cancel it.";
@@ -49,6 +52,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
   private final JobStore store;
   private final Map<ClusterId, Versions> versions = new ConcurrentHashMap<>();
 
+  @Inject
   public DefaultMaintenanceJobService(JobContext context) {
     this.context = context;
     this.store = context.store();

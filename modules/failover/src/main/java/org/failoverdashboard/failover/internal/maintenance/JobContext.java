@@ -1,8 +1,9 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
+import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.BiConsumer;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
@@ -22,6 +23,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -29,17 +31,14 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * The dependencies of maintenance jobs.
- *
- * @param editor applies an inventory edit and refreshes the inventory
- */
+/** The dependencies of maintenance jobs. */
+@SingletonBean
 public record JobContext(
     JobStore store,
     NodeInspector inspector,
     SlotRestorer slots,
     Inventory inventory,
-    BiConsumer<InventoryEdit, Actor> editor,
+    InventoryEditor editor,
     MonitoringService monitoring,
     SnapshotFactory snapshots,
     PreflightChecks readiness,
@@ -52,6 +51,8 @@ public record JobContext(
     Leadership leadership,
     EventEmitter emitter,
     Time time) {
+  @Inject
+  public JobContext {}
 
   private static final Actor AWAITING_REBUILD = Actor.rule("awaiting-rebuild");
 
@@ -63,12 +64,16 @@ public record JobContext(
                 "", "The cluster is not monitored yet. Try again in a few seconds."));
   }
 
+  void edit(InventoryEdit edit, Actor actor) {
+    editor.edit(edit, new InventoryEditor.Options(false, false), actor);
+  }
+
   /** Ends the maintenance that a job started. A user's maintenance stays. */
   void releaseNodes(Cluster cluster) {
     cluster.nodes().stream()
         .filter(MaintenanceJob::holds)
         .forEach(node ->
-            editor.accept(
+            edit(
                 new InventoryEdit.Maintenance(
                     cluster.name(), node.name(), false, "the job has released " + node.name()),
                 MaintenanceJob.ACTOR));
@@ -80,7 +85,7 @@ public record JobContext(
   void holdUntilRebuilt(ClusterObservations observations, Actor by) {
     for (NodeObservations standby : observations.others()) {
       if (!standby.node().maintenance()) {
-        editor.accept(
+        edit(
             new InventoryEdit.Maintenance(
                 observations.cluster().name(),
                 standby.node().name(),
@@ -97,7 +102,7 @@ public record JobContext(
 
   void rebuilt(String cluster, Node node) {
     if (awaitsRebuild(node)) {
-      editor.accept(
+      edit(
           new InventoryEdit.Maintenance(cluster, node.name(), false, node.name() + " was rebuilt"),
           AWAITING_REBUILD);
     }

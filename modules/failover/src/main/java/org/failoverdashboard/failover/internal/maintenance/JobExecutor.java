@@ -1,28 +1,28 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
+import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.BiConsumer;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
+import org.failoverdashboard.failover.internal.FailoverErrorLog;
 import org.failoverdashboard.failover.internal.maintenance.JobStore.StoredJob;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Keeps a thread running for each active maintenance job while this instance is the leader. */
+@SingletonBean
 public final class JobExecutor {
   private record Worker(JobRun run, Thread thread) {}
 
   private final JobContext context;
   private final ThreadFactory threads;
-  private final BiConsumer<String, Exception> errors;
+  private final FailoverErrorLog errors;
   private final Map<ClusterId, Worker> workers = new ConcurrentHashMap<>();
 
-  /**
-   * @param errors receives a cluster name and an error after which its job is retried
-   */
-  public JobExecutor(
-      JobContext context, ThreadFactory threads, BiConsumer<String, Exception> errors) {
+  @Inject
+  public JobExecutor(JobContext context, ThreadFactory threads, FailoverErrorLog errors) {
     this.context = context;
     this.threads = threads;
     this.errors = errors;
@@ -58,7 +58,7 @@ public final class JobExecutor {
           } catch (InterruptedException | CancellationException handedOver) {
             // The next leader instance continues the job.
           } catch (RuntimeException error) {
-            errors.accept(job.job().cluster(), error);
+            errors.failed("run a restart or rebuild", job.job().cluster(), error);
           }
         });
     thread.setName("job-" + job.job().cluster());

@@ -2,12 +2,14 @@ package org.failoverdashboard.failover.internal.maintenance;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import jakarta.inject.Inject;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
@@ -25,6 +27,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Stores maintenance jobs. Each change commits together with its events. */
+@SingletonBean
 public final class JobStore {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String SELECT =
@@ -49,6 +52,7 @@ public final class JobStore {
   private final AuditedDatabase database;
   private final LeaderLease lease;
 
+  @Inject
   public JobStore(AuditedDatabase database, LeaderLease lease) {
     this.database = database;
     this.lease = lease;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.domain.MaintenanceRules;
@@ -29,6 +31,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * Queries versions, pending settings and backup progress. It opens its own connections, so that it
  * cannot delay a failover.
  */
+@SingletonBean
 public final class NodeInspector {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
@@ -65,6 +68,7 @@ public final class NodeInspector {
   private final NodeConnections connections;
   private final ParallelExecutor executor;
 
+  @Inject
   public NodeInspector(NodeConnections connections, ParallelExecutor executor) {
     this.connections = connections;
     this.executor = executor;

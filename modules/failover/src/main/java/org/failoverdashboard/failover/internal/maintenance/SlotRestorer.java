@@ -1,11 +1,13 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
-import org.failoverdashboard.common.postgres.AlterSystem;
-import org.failoverdashboard.common.postgres.SqlErrors;
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.failover.internal.servers.SlotNameStore;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -14,7 +16,11 @@ import org.failoverdashboard.regions.api.inventory.Node;
 /**
  * Gives a rebuilt standby its replication slot back. The setting is lost with its data directory.
  */
+@SingletonBean
 public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
+  @Inject
+  public SlotRestorer {}
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Changes nothing if the slot no longer exists, because a user may have dropped it. */

@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.moves;
 
 import static java.util.stream.Collectors.joining;
 
+import jakarta.inject.Inject;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
@@ -50,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * Previews, stores, pauses and ends evacuations and failbacks. {@link RegionMoveExecutor} executes
  * them.
  */
+@SingletonBean
 public final class DefaultRegionMoveService implements RegionMoveService {
   /** Previews run concurrently, because an unresponsive Patroni takes seconds. */
   private static final int MOST_FORESEEN_AT_ONCE = 64;
@@ -62,6 +65,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   private final RegionMoveStore store;
   private final EventEmitter emitter;
 
+  @Inject
   public DefaultRegionMoveService(
       Inventory inventory,
       MonitoringService monitors,

@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.moves;
 
 import static java.util.stream.Collectors.toCollection;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.core.domain.SwitchoverTargets;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
@@ -39,6 +41,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * <p>Invariant: any leader instance can continue from the control database alone. Each attempt is
  * submitted only once; see {@link OperationParent}.
  */
+@SingletonBean
 public final class RegionMoveExecutor {
 
   /** Each switchover interrupts writes, and clusters may share hosts. */
@@ -73,6 +76,7 @@ public final class RegionMoveExecutor {
   private final SlotCopies slotCopies;
   private final Leadership leadership;
 
+  @Inject
   public RegionMoveExecutor(
       DefaultRegionMoveService moves,
       RegionMoveStore store,

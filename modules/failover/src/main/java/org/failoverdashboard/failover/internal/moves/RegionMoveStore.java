@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.moves;
 
+import jakarta.inject.Inject;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
@@ -32,6 +34,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Stores evacuations and failbacks in the control database. */
+@SingletonBean
 public final class RegionMoveStore {
   static final String ALL = "order by id desc limit 100";
   static final String ONE = "where id = ?";
@@ -274,6 +277,7 @@ public final class RegionMoveStore {
 
   private final AuditedDatabase database;
 
+  @Inject
   public RegionMoveStore(AuditedDatabase database) {
     this.database = database;
   }

@@ -107,7 +107,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   }
 
   /** Writes the heartbeat and reads all instances. */
-  void renew() throws SQLException {
+  public void renew() throws SQLException {
     try (Connection connection = database.getConnection()) {
       Sql.update(
           connection,
@@ -138,7 +138,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   }
 
   /** Deregisters this instance at shutdown. */
-  void deregister() throws SQLException {
+  public void deregister() throws SQLException {
     Sql.update(database, "delete from observer where run = ?", run);
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.observers;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,6 +14,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -22,6 +25,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores the instances' votes on a primary's health in the control database. */
+@SingletonBean
 public final class JdbcVoteStore implements Voters {
   /** A vote older than this, by the database's clock, no longer counts. */
   private static final Duration FRESH = Duration.ofSeconds(2);
@@ -64,7 +68,8 @@ public final class JdbcVoteStore implements Voters {
   private final DataSource database;
   private final String observer;
 
-  public JdbcVoteStore(DataSource database, String observer) {
+  @Inject
+  public JdbcVoteStore(DataSource database, @Setting.Value(Setting.INSTANCE) String observer) {
     this.database = database;
     this.observer = observer;
   }

@@ -1,10 +1,12 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
@@ -13,6 +15,7 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores approvals and denials of operations in the control database. */
+@SingletonBean
 public final class ApprovalStore {
   static final String UNANSWERED =
       """
@@ -55,6 +58,7 @@ public final class ApprovalStore {
 
   private final AuditedDatabase database;
 
+  @Inject
   public ApprovalStore(AuditedDatabase database) {
     this.database = database;
   }

@@ -1,8 +1,10 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: users cannot approve their own request, or a greater loss than they were shown.
  */
+@SingletonBean
 public final class DefaultApprovalService implements ApprovalService {
   private final OperationService operationService;
   private final OperationReader reader;
@@ -30,6 +33,7 @@ public final class DefaultApprovalService implements ApprovalService {
   private final EventEmitter emitter;
   private final DefaultOperationService.Dispatcher dispatcher;
 
+  @Inject
   public DefaultApprovalService(
       OperationService operationService,
       OperationReader reader,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.Sha256;
@@ -24,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requested operations, and reads their results. */
+@SingletonBean
 public final class DefaultOperationService implements OperationService {
   /** After every id there will ever be. */
   private static final UUID NEWEST = new UUID(-1, -1);
@@ -48,6 +51,7 @@ public final class DefaultOperationService implements OperationService {
     Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
   }
 
+  @Inject
   public DefaultOperationService(
       Inventory inventory,
       OperationValidator check,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.events.Actor;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * switchover never runs and any leader instance can continue. A refused operation is retried within
  * the window. A rolled-back one cancels the entry.
  */
+@SingletonBean
 public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   private static final Actor RULE = Actor.rule("appointment");
@@ -98,6 +101,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   private long lookedForHomecomings;
 
+  @Inject
   public DefaultSwitchoverScheduler(
       Inventory inventory,
       MonitoringService monitors,

@@ -1,10 +1,12 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.api.Operation;
@@ -19,6 +21,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * <p>Invariants: this happens once, and only shortly after the drill. It is skipped if another
  * operation was requested since, and for region drills, which fail back as a whole.
  */
+@SingletonBean
 public final class DrillSwitchback {
   static final String IS_LATEST =
       """
@@ -51,6 +54,7 @@ public final class DrillSwitchback {
   private final DefaultOperationService operations;
   private final Leadership leadership;
 
+  @Inject
   public DrillSwitchback(
       AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
     this.database = database;

@@ -1,10 +1,12 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -34,12 +36,14 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the decision for an operation as a dry run. */
+@SingletonBean
 public final class OperationPreview implements DefaultOperationService.Preview {
   private final MonitoringService monitors;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final ManagerClient managerClient;
 
+  @Inject
   public OperationPreview(
       MonitoringService monitors,
       SnapshotFactory snapshotFactory,

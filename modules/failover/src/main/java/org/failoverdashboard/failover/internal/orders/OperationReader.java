@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.Operation;
@@ -16,6 +18,7 @@ import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.jspecify.annotations.Nullable;
 
 /** Reads operations with their results. A started operation shares its id with its failover. */
+@SingletonBean
 public final class OperationReader {
   /** The only definition of an operation's state. Workflows join it to await their operations. */
   public static final String SELECT =
@@ -82,6 +85,7 @@ public final class OperationReader {
 
   private final AuditedDatabase database;
 
+  @Inject
   public OperationReader(AuditedDatabase database) {
     this.database = database;
   }

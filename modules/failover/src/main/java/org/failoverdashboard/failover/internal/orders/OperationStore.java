@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.api.DataLoss;
@@ -19,6 +21,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** Stores requested operations in the control database. */
+@SingletonBean
 public final class OperationStore {
   /** An operation that has not started by then is never started. */
   static final Duration EXPIRY = Duration.ofSeconds(60);
@@ -68,6 +71,7 @@ public final class OperationStore {
 
   private final AuditedDatabase database;
 
+  @Inject
   public OperationStore(AuditedDatabase database) {
     this.database = database;
   }

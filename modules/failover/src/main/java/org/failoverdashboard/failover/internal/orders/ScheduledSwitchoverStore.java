@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import jakarta.inject.Inject;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
@@ -24,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Stores scheduled switchovers in the control database, whose clock decides when they are due. */
+@SingletonBean
 public final class ScheduledSwitchoverStore {
   static final String ONE = "where appointment.id = ?";
   static final String OPEN = "where appointment.ended_at is null order by begins_at";
@@ -122,6 +125,7 @@ public final class ScheduledSwitchoverStore {
 
   private final AuditedDatabase database;
 
+  @Inject
   public ScheduledSwitchoverStore(AuditedDatabase database) {
     this.database = database;
   }

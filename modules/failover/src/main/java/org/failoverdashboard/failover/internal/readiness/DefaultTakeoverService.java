@@ -2,10 +2,12 @@ package org.failoverdashboard.failover.internal.readiness;
 
 import static org.failoverdashboard.common.postgres.SqlErrors.translate;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
@@ -20,9 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Takes over a cluster from another installation. The takeover is stored first, so that it works
  * without a writable server; the leader instance then writes the marker.
  */
+@SingletonBean
 public record DefaultTakeoverService(
     ReadinessMonitor readiness, OwnershipStore titles, EventEmitter emitter)
     implements TakeoverService {
+  @Inject
+  public DefaultTakeoverService {}
+
   @Override
   public Duration takeOver(Cluster cluster, Actor by, @Nullable String reason) {
     String why = ReasonValidator.required(reason);

@@ -2,13 +2,16 @@ package org.failoverdashboard.failover.internal.readiness;
 
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Transactions;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
@@ -30,6 +33,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * allows no connections. Every role can read it, and it survives replication, base backups and
  * rewinds.
  */
+@SingletonBean
 public final class OwnershipMarkerWriter {
   private static final Logger LOG = System.getLogger(OwnershipMarkerWriter.class.getName());
   private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -58,11 +62,12 @@ public final class OwnershipMarkerWriter {
   private final Leadership leadership;
   private final String observer;
 
+  @Inject
   public OwnershipMarkerWriter(
       NodeConnections connections,
       JdbcFailoverRepository repository,
       Leadership leadership,
-      String observer) {
+      @Setting.Value(Setting.INSTANCE) String observer) {
     this.connections = connections;
     this.repository = repository;
     this.leadership = leadership;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
@@ -20,6 +22,7 @@ import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores and caches the installation id and its cluster ownership records. */
+@SingletonBean
 public final class OwnershipStore {
   private static final Logger LOG = System.getLogger(OwnershipStore.class.getName());
 
@@ -65,6 +68,7 @@ public final class OwnershipStore {
   private final EventStore events;
   private volatile Known known = new Known(UNKNOWN, Map.of());
 
+  @Inject
   public OwnershipStore(DataSource database, EventStore events) {
     this.database = database;
     this.events = events;

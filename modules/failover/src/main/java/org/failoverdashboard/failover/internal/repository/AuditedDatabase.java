@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.repository;
 
 import static org.failoverdashboard.common.postgres.SqlErrors.unchecked;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
@@ -20,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Commits changes to the control database together with their events, and then publishes the
  * events. SQL errors become a {@code ControlDatabaseException}.
  */
+@SingletonBean
 public final class AuditedDatabase {
   private final DataSource source;
   private final EventStore eventStore;
   private final EventEmitter emitter;
 
+  @Inject
   public AuditedDatabase(DataSource source, EventStore eventStore, EventEmitter emitter) {
     this.source = source;
     this.eventStore = eventStore;

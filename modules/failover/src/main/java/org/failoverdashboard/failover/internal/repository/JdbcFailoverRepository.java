@@ -28,6 +28,7 @@ import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.failover.internal.orders.DefaultSwitchoverScheduler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -39,7 +40,8 @@ import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.jspecify.annotations.Nullable;
 
 /** Stores terms and failovers in the control database through JDBC. */
-public final class JdbcFailoverRepository implements FailoverRepository {
+public final class JdbcFailoverRepository
+    implements FailoverRepository, DefaultSwitchoverScheduler.StartedOperations {
   /**
    * Does not wait for a standby. No server is changed before an intent is committed, and that
    * commit replicates the claim too.
@@ -400,6 +402,7 @@ public final class JdbcFailoverRepository implements FailoverRepository {
   }
 
   /** Returns whether this instance has started a failover for the operation. */
+  @Override
   public boolean hasBegun(UUID order) {
     return redo.hasBegun(order);
   }

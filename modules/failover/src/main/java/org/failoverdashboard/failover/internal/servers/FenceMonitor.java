@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It acts only on servers that Failover Dashboard has fenced and replaced. Their WAL senders
  * stay blocked until all standbys follow the new primary, or until the server is published again.
  */
+@SingletonBean
 public final class FenceMonitor {
   /** The minimum interval between repeated reports or retries. */
   private static final Duration CALM = Duration.ofMinutes(1);
@@ -75,6 +78,7 @@ public final class FenceMonitor {
   private final Map<NodeId, Long> retiredNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> freedNanos = new ConcurrentHashMap<>();
 
+  @Inject
   public FenceMonitor(
       NodeSql sql,
       WalSenderBlocker walSenderBlocker,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,8 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Readiness;
@@ -21,10 +21,12 @@ import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.slots.LogicalSlotState.Condition;
-import org.failoverdashboard.core.supervise.PreflightChecks;
-import org.failoverdashboard.core.supervise.SupervisorContext.ErrorListener;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.internal.FailoverErrorLog;
+import org.failoverdashboard.failover.internal.moves.RegionMoveExecutor;
+import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -41,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  * Applies {@link LogicalSlotRules} to each node in the background. It queries only clusters in
  * which the readiness checks have found a logical slot.
  */
-public final class LogicalSlotReconciler implements SlotHandover.Factory {
+@SingletonBean
+public final class LogicalSlotReconciler
+    implements SlotHandover.Factory, RegionMoveExecutor.SlotCopies {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(500);
@@ -70,36 +74,32 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
 
   private final NodeConnections connections;
   private final MonitoringService monitoring;
-  private final PreflightChecks readiness;
-  private final Function<ClusterId, List<LogicalSlotState>> inspected;
-  private final Predicate<ClusterObserved> failoverRunning;
+  private final ReadinessMonitor readiness;
+  private final SnapshotFactory snapshots;
   private final NodeSql sql;
   private final LogicalSlotWriter writer;
-  private final Function<ClusterId, ErrorListener> errors;
+  private final FailoverErrorLog errors;
   private final ThreadFactory threads;
   private final Time time;
   private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
   private volatile Set<NodeId> preparing = Set.of();
 
-  /**
-   * @param inspected the state of each node at the last readiness check
-   */
+  @Inject
   public LogicalSlotReconciler(
       NodeConnections connections,
       MonitoringService monitoring,
-      PreflightChecks readiness,
-      Function<ClusterId, List<LogicalSlotState>> inspected,
-      Predicate<ClusterObserved> failoverRunning,
+      ReadinessMonitor readiness,
+      SnapshotFactory snapshots,
       Leadership leadership,
       EventEmitter emitter,
-      Function<ClusterId, ErrorListener> errors,
+      FailoverErrorLog errors,
       ThreadFactory threads,
       Time time) {
     this.connections = connections;
     this.monitoring = monitoring;
     this.readiness = readiness;
-    this.inspected = inspected;
-    this.failoverRunning = failoverRunning;
+
+    this.snapshots = snapshots;
     this.sql = new NodeSql(connections, _ -> false);
     this.writer =
         new LogicalSlotWriter(sql, leadership, emitter, Actor.observer(monitoring.instanceName()));
@@ -139,13 +139,14 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
   }
 
   /** Returns the recently rejoined nodes that may still lack a logical slot. */
+  @Override
   public Set<NodeId> preparing() {
     return preparing;
   }
 
   private boolean needsAttention(Cluster cluster) {
     boolean preserves = cluster.policy().preserveLogicalSlots() && cluster.nodes().size() > 1;
-    return inspected.apply(cluster.id()).stream()
+    return readiness.logicalSlots(cluster.id()).stream()
             .flatMap(server -> server.slots().stream())
             .anyMatch(slot -> preserves || LogicalSlot.isCopy(slot.name()))
         && !readiness.cached(cluster.id()).watchedOnly();
@@ -165,7 +166,7 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
     return writer.leadership().leading()
         && ReplicationSlotReconciler.takesWrites(seen)
         && !seen.observations().cluster().paused()
-        && !failoverRunning.test(seen);
+        && !snapshots.snapshot(seen).circumstances().failoverRunning();
   }
 
   private void runRound(ClusterId id, Node node, Worker worker) {
@@ -182,7 +183,7 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
             worker);
       }
     } catch (NodeOperationException | RuntimeException error) {
-      errors.apply(id).failed("maintain logical slots", error);
+      errors.forCluster(id).failed("maintain logical slots", error);
     } finally {
       worker.lock.unlock();
     }
@@ -228,7 +229,7 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
     try {
       writer.execute(cluster, node, task, TIMEOUT);
     } catch (NodeOperationException error) {
-      errors.apply(cluster.id()).failed("copy a logical slot", error);
+      errors.forCluster(cluster.id()).failed("copy a logical slot", error);
     }
   }
 
@@ -242,7 +243,7 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
             sql.on(primary, LogicalSlotSql::logSnapshot);
           }
         } catch (NodeOperationException error) {
-          errors.apply(cluster.id()).failed("copy a logical slot", error);
+          errors.forCluster(cluster.id()).failed("copy a logical slot", error);
         }
       }
     } catch (InterruptedException stopped) {
@@ -254,7 +255,7 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
   public SlotHandover prepare(Cluster cluster, Node target, boolean lossAllowed)
       throws NodeOperationException, InterruptedException {
     if (!cluster.policy().preserveLogicalSlots()
-        || inspected.apply(cluster.id()).stream()
+        || readiness.logicalSlots(cluster.id()).stream()
             .noneMatch(it -> it.has(Condition.WAL_LEVEL_LOGICAL))) {
       return SlotHandover.NONE;
     }
@@ -271,7 +272,7 @@ public final class LogicalSlotReconciler implements SlotHandover.Factory {
               lossAllowed,
               connections,
               writer,
-              errors.apply(cluster.id()),
+              errors.forCluster(cluster.id()),
               lock::unlock);
       handover.prepare();
       return handover;

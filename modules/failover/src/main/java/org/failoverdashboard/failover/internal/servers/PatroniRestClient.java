@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import jakarta.enterprise.inject.Typed;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.network.ForbiddenAddresses;
 import org.failoverdashboard.common.network.HostPort;
@@ -44,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * A client for the Patroni REST API. Any member responds for the whole cluster. Requests go only to
  * declared nodes, without redirects or proxies.
  */
+@Typed(PatroniRestClient.class)
+@SingletonBean
 public final class PatroniRestClient implements ManagerClient {
 
   private static final Duration QUESTION = Duration.ofSeconds(5);
@@ -89,6 +94,7 @@ public final class PatroniRestClient implements ManagerClient {
    */
   private record NoResponse(boolean sent, String why) implements CallResult {}
 
+  @Inject
   public PatroniRestClient(Inventory inventory, PatroniClientCertificate certificate) {
     this.clients = new PatroniHttpClients(inventory, certificate);
     this.inventory = inventory;

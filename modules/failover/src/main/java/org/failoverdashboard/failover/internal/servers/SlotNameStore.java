@@ -1,14 +1,17 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each node's last known replication slot name in the control database. */
+@SingletonBean
 public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {
   private static final String NOTE =
       """
@@ -19,6 +22,7 @@ public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettin
 
   private final DataSource database;
 
+  @Inject
   public SlotNameStore(DataSource database) {
     this.database = database;
   }

@@ -1,19 +1,23 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Runs a task on several nodes in parallel, with one virtual thread per node. */
+@SingletonBean
 public final class VirtualThreadExecutor implements ParallelExecutor {
   private final ThreadFactory threads;
 
+  @Inject
   public VirtualThreadExecutor(ThreadFactory threads) {
     this.threads = threads;
   }

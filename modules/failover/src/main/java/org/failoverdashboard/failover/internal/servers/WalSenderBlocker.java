@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -24,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * slots until the server or this instance stops. This requires the REPLICATION attribute and a
  * sufficient connection limit.
  */
+@SingletonBean
 public final class WalSenderBlocker {
   /**
    * Terminates physical WAL senders and counts the slots to occupy. Logical senders may still
@@ -87,6 +90,7 @@ public final class WalSenderBlocker {
   private final ThreadFactory threads;
   private final Map<NodeId, BlockingConnections> places = new ConcurrentHashMap<>();
 
+  @Inject
   public WalSenderBlocker(NodeConnections connections, ThreadFactory threads) {
     this.sql = new NodeSql(connections, node -> false);
     this.connections = connections;

@@ -16,16 +16,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ExitCodes;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.threads.LoopProgress;
-import org.failoverdashboard.common.time.PeriodicLoop;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceProgress;
-import org.failoverdashboard.failover.internal.FailoverAssembly;
-import org.failoverdashboard.failover.internal.FailoverRunner;
+import org.failoverdashboard.failover.internal.FailoverLifecycle;
 import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class Watchdog implements InstanceProgress {
   private static final Duration EXIT_DELAY = Duration.ofSeconds(7);
 
   private final ProbeProgress probes;
-  private final FailoverRunner failover;
+  private final FailoverLifecycle failover;
   private final ControlDatabase database;
   private final InstanceHeartbeat heartbeat;
   private final Path threadDump;
@@ -53,13 +53,13 @@ final class Watchdog implements InstanceProgress {
   @Inject
   Watchdog(
       ProbeProgress probes,
-      FailoverAssembly failover,
+      FailoverLifecycle failover,
       ControlDatabase database,
       InstanceHeartbeat heartbeat,
       @Setting.Value(Setting.OUTPUT_DIRECTORY) String outputDirectory,
       Time time) {
     this.probes = probes;
-    this.failover = failover.runner();
+    this.failover = failover;
     this.database = database;
     this.heartbeat = heartbeat;
     this.threadDump = Path.of(outputDirectory, "logs", "stalled-threads.txt").toAbsolutePath();
@@ -74,11 +74,13 @@ final class Watchdog implements InstanceProgress {
         Stream.<Runnable>of(this::exit, failover::resign, this::dumpThreads, this::report)
             .map(platformThreads::newThread)
             .toArray(Thread[]::new);
+    PeriodicTask canary =
+        new PeriodicTask(
+            "watchdog-canary", INTERVAL.dividedBy(2), () -> virtualThreadRan.set(true));
+    PeriodicTask watchdog = new PeriodicTask("watchdog", INTERVAL, () -> check(actions));
     return List.of(
-        new PeriodicLoop(
-                "watchdog-canary", INTERVAL.dividedBy(2), () -> virtualThreadRan.set(true), time)
-            .start(Thread.ofVirtual().factory()),
-        new PeriodicLoop("watchdog", INTERVAL, () -> check(actions), time).start(platformThreads));
+        new PeriodicTaskRunner(canary.atStartup(), time).startLoop(Thread.ofVirtual().factory()),
+        new PeriodicTaskRunner(watchdog, time).startLoop(platformThreads));
   }
 
   @Override

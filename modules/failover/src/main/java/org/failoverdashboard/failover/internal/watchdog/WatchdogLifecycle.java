@@ -9,9 +9,9 @@ import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
-import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.inject.Inject;
 import java.util.List;
+import org.failoverdashboard.common.threads.ManagedThreads;
 
 /**
  * Runs the watchdog only while the loops that it checks should run. It uses no timer, because
@@ -19,15 +19,13 @@ import java.util.List;
  */
 @Singleton
 @Startup
-@DependsOn("FailoverTimers")
+@DependsOn("LeaseTimer")
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = WatchdogLifecycle.THREADS)
 public class WatchdogLifecycle {
-  static final String THREADS = "java:app/concurrent/watchdog";
 
   @Inject private Watchdog watchdog;
 
-  @Resource(lookup = THREADS)
+  @Resource(lookup = ManagedThreads.PLATFORM)
   private ManagedThreadFactory threads;
 
   private List<Thread> loops = List.of();

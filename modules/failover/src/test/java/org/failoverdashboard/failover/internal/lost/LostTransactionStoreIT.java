@@ -121,7 +121,7 @@ class LostTransactionStoreIT {
         SecretTools.cipher(key, null),
         (_, events) -> audited.addAll(events),
         new EventEmitter(emitted::add, UUID::randomUUID, new SystemTime()),
-        Actor.observer("one"));
+        "one");
   }
 
   private static RejoinAction.Request rejoin() {

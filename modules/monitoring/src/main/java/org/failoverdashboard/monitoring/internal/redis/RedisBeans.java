@@ -1,6 +1,5 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
-import org.failoverdashboard.common.threads.ManagedThreads;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -12,6 +11,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
